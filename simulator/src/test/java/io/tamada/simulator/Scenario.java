@@ -3,21 +3,31 @@ package io.tamada.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaNode;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.baton.BatonScheduler;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.fault.Operators;
+import io.tamada.simulator.invariant.GuardIsLastResort;
 import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.invariant.LeaseHonoured;
 import io.tamada.simulator.invariant.NoConfirmedCommitLost;
+import io.tamada.simulator.invariant.NofailoverHonoured;
+import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
+import io.tamada.simulator.invariant.OneBootstrap;
 import io.tamada.simulator.invariant.OneWritablePrimary;
+import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.Violation;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Clients;
+import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
+import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
@@ -26,11 +36,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// A cluster of three with clients that write, to which a test does what it wants: for stories that
-/// have to be told in one way.
+/// A cluster with clients that write, into which a test injects faults in a fixed order. It is
+/// checked against the same invariants as a [Simulation].
 final class Scenario {
 
     static final int TTL = 30;
@@ -45,38 +58,67 @@ final class Scenario {
     private final Judgement judgement;
     private final Clients clients;
     private final FaultInjector faults;
+    private final Liveness liveness;
+    private final DecisionLog decisions;
 
-    /// A cluster that has run for a while.
+    /// A cluster of three that has run for a while. The seed decides which member is the primary.
     Scenario(long seed, Variant variant, Map<String, Object> settings) {
+        this(seed, variant, setup(List.of("a", "b", "c"), settings, Map.of(), true), false);
+    }
+
+    private Scenario(long seed, Variant variant, ClusterSetup setup, boolean startInOrder) {
         assertThat(ENGINE_LOG.getLevel()).isEqualTo(Level.OFF);
         scheduler = new BatonScheduler(seed);
         world = new World(scheduler, true, Story.untold());
         judgement = new Judgement(world);
         clients = new Clients(world, SECOND / 2);
-        Map<String, Object> config = new HashMap<>(settings);
-        config.put("ttl", TTL);
-        ClusterSetup setup =
-                new ClusterSetup(
-                        List.of("a", "b", "c"),
-                        ConfigDocument.of(config),
-                        Map.of(),
-                        TTL,
-                        true,
-                        false,
-                        true,
-                        true);
+        decisions = new DecisionLog(variant);
         setup.members().forEach(world::addMachine);
+        Agents agents = new Agents(world, setup, decisions);
+        Operators operators = new Operators(world, judgement);
+        faults = new FaultInjector(world, agents, operators);
+        liveness = new Liveness(world, clients, judgement, operators, setup);
         List.<WorldObserver>of(
                         new OneWritablePrimary(judgement),
                         new LeaseHonoured(judgement),
                         new GuardStandsDown(judgement),
-                        new NoConfirmedCommitLost(judgement))
+                        new GuardIsLastResort(judgement, faults::excuses),
+                        new TimelineGrows(judgement),
+                        new NoConfirmedCommitLost(judgement),
+                        new OneBootstrap(judgement),
+                        new NofailoverHonoured(judgement, setup::tagsOf),
+                        new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
                 .forEach(world::observe);
-        Agents agents = new Agents(world, setup, variant);
-        faults = new FaultInjector(world, agents, new Operators(world, judgement));
+        if (startInOrder) {
+            for (String member : setup.members()) {
+                agents.start(machine(member));
+                PostgresServer server = postgres(member);
+                await(member + " to join", () -> server.isWritable() || server.isStreaming());
+            }
+        }
         world.machines().forEach(agents::start);
         clients.start();
         pass(Duration.ofSeconds(3L * TTL));
+    }
+
+    /// A cluster that has run for a while, with its first member as the primary. The members have
+    /// joined in order, so each may replicate from an earlier one.
+    static Scenario of(Variant variant, ClusterSetup setup) {
+        return new Scenario(1, variant, setup, true);
+    }
+
+    /// Members with a lease guard and `use_pg_rewind`.
+    ///
+    /// @param cloneDiverged whether a member replaces diverged data that `pg_rewind` can't repair
+    static ClusterSetup setup(
+            List<String> members,
+            Map<String, Object> settings,
+            Map<String, Tags> tags,
+            boolean cloneDiverged) {
+        Map<String, Object> config = new HashMap<>(settings);
+        config.put("ttl", TTL);
+        return new ClusterSetup(
+                members, ConfigDocument.of(config), tags, TTL, true, false, true, cloneDiverged);
     }
 
     void pass(Duration time) {
@@ -100,8 +142,80 @@ final class Scenario {
         }
     }
 
+    /// Ends these faults and leaves the others in effect.
+    void ends(Fault... all) {
+        // Faults don't nest: the end of a second occurrence ends the first as well.
+        happensFor(Duration.ZERO, all);
+    }
+
     void heal() {
         faults.heal();
+    }
+
+    /// Runs up to the first event after which the condition holds; fails after ten ttls.
+    void await(String what, BooleanSupplier condition) {
+        long deadline = scheduler.nowNanos() + 10L * TTL * SECOND;
+        while (!condition.getAsBoolean()) {
+            if (scheduler.nowNanos() > deadline) {
+                throw new AssertionError(
+                        "timed out waiting for " + what + ": " + liveness.whatIsMissing());
+            }
+            scheduler.step();
+        }
+    }
+
+    /// Runs until the member next decides by this rule.
+    DecisionLog.Entry awaitDecision(String member, Rule rule) {
+        int before = decisions(member, rule).size();
+        await(rule + " on " + member, () -> decisions(member, rule).size() > before);
+        return decisions(member, rule).get(before);
+    }
+
+    /// Runs until these members are at the same WAL position.
+    void awaitSamePosition(String... members) {
+        await(
+                "equal WAL positions",
+                () -> Stream.of(members).map(m -> data(m).position()).distinct().count() == 1);
+    }
+
+    /// Heals all faults and applies the liveness check of a [Simulation], including its operator,
+    /// who reinitializes members that can't repair themselves.
+    ///
+    /// @return whether one member accepts writes and all others stream within ten ttls
+    boolean recovers() {
+        heal();
+        liveness.begin();
+        for (int second = 0; second < 10 * TTL && !liveness.isWell(); second++) {
+            pass(Duration.ofSeconds(1));
+        }
+        return liveness.isWell();
+    }
+
+    /// The decisions that the member has made by this rule, oldest first.
+    List<DecisionLog.Entry> decisions(String member, Rule rule) {
+        return decisions.of(member, rule);
+    }
+
+    /// The contents of the DCS.
+    ClusterView dcs() {
+        return judgement.view();
+    }
+
+    /// The holder of the leader key; null when it is free.
+    @Nullable String leaseHolder() {
+        return world.store().value("leader");
+    }
+
+    PostgresServer postgres(String member) {
+        return machine(member).postgres();
+    }
+
+    DataDirectory data(String member) {
+        return Objects.requireNonNull(postgres(member).disk());
+    }
+
+    private Machine machine(String member) {
+        return Objects.requireNonNull(world.machine(member));
     }
 
     List<String> members() {
