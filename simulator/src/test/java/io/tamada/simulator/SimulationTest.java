@@ -38,6 +38,24 @@ class SimulationTest {
                 .isEmpty();
     }
 
+    /// Seeds outside the range of `dev/simulate --check`, for an hour each.
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                100459L,
+                1795659584836L,
+                1795659585062L,
+                1795659585084L,
+                1795659585571L,
+                1795659585593L,
+                1795659585631L,
+                1795660647723L,
+                1795661332724L
+            })
+    void extraSeedsViolateNoInvariant(long seed) {
+        assertThat(run(seed, 1).violations()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {3, 11, 42})
     void aSeedReplaysExactly(long seed) {
