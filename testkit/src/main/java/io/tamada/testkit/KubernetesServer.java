@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -25,8 +24,10 @@ import org.junit.jupiter.api.Assumptions;
 /// again with its data.
 public final class KubernetesServer implements AutoCloseable {
 
-    /// How long a build of the server that is under way is waited for.
-    public static final Duration BUILD_MAX = Duration.ofMinutes(15);
+    /// Unused: the server comes from a package.
+    ///
+    /// @deprecated there is no build to wait for
+    @Deprecated public static final Duration BUILD_MAX = Duration.ofMinutes(15);
 
     private static final String ADMIN = "token-of-the-administrator";
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
@@ -61,7 +62,6 @@ public final class KubernetesServer implements AutoCloseable {
     public static KubernetesServer in(Path folder) throws IOException, InterruptedException {
         String unpacked = System.getenv("TAMADA_SERVERS");
         Path programs = Path.of(unpacked == null ? "" : unpacked);
-        awaitBuild(programs.resolve("kubernetes.lock"));
         for (String program : List.of("kubernetes/bin/kube-apiserver", "etcd/usr/bin/etcd")) {
             Assumptions.assumeTrue(
                     unpacked != null && Files.isExecutable(programs.resolve(program)),
@@ -72,14 +72,6 @@ public final class KubernetesServer implements AutoCloseable {
         authority.sign("accounts", "127.0.0.1");
         Files.writeString(folder.resolve("tokens.csv"), ADMIN + ",admin,1,\"system:masters\"\n");
         return new KubernetesServer(folder, programs, authority);
-    }
-
-    private static void awaitBuild(Path lock) throws IOException, InterruptedException {
-        if (Files.exists(lock)) {
-            new ProcessBuilder("flock", "--shared", lock.toString(), "true")
-                    .start()
-                    .waitFor(BUILD_MAX.toSeconds(), TimeUnit.SECONDS);
-        }
     }
 
     public int port() {
@@ -148,6 +140,8 @@ public final class KubernetesServer implements AutoCloseable {
                 programs.resolve("kubernetes/bin/kube-apiserver").toString(),
                 "--etcd-servers=http://127.0.0.1:" + etcdPort,
                 "--bind-address=127.0.0.1",
+                // Required on a machine without a default route.
+                "--advertise-address=127.0.0.1",
                 "--secure-port=" + port,
                 "--tls-cert-file=" + certificates.resolve("server.crt"),
                 "--tls-private-key-file=" + certificates.resolve("server.key"),

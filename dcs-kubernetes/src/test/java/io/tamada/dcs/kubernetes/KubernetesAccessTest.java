@@ -22,10 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Rights, tokens, objects and pods that aren't as they should be, on a real API server: each is
 /// told, nothing is overwritten, and a lease is not lost before its time.
@@ -189,29 +187,13 @@ class KubernetesAccessTest extends OnApiServer {
         assertThat(problem(store)).isEqualTo("none");
     }
 
-    /// As this old server and its client want them: the disruption budget and what a kustomization
-    /// builds on had other names.
     @Test
-    void the_manifests_are_accepted(@TempDir Path manifests) throws Exception {
-        Path distribution = Path.of("../dist/src/main/dist/kubernetes");
-        try (Stream<Path> files = Files.walk(distribution)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = manifests.resolve(distribution.relativize(file));
-                Files.createDirectories(copy.getParent());
-                Files.writeString(
-                        copy, Files.readString(file).replace("resources: [../", "bases: [../"));
-            }
-        }
+    void the_manifests_are_accepted() throws Exception {
+        Path manifests = Path.of("../dist/src/main/dist/kubernetes");
         for (String kustomization : List.of("base", "configmaps")) {
             String all =
                     server().kubectl("", "kustomize", manifests.resolve(kustomization).toString());
-            String said =
-                    server().kubectl(
-                                    all.replace("policy/v1\n", "policy/v1beta1\n"),
-                                    "apply",
-                                    "--dry-run=server",
-                                    "-f",
-                                    "-");
+            String said = server().kubectl(all, "apply", "--dry-run=server", "-f", "-");
             assertThat(said.lines())
                     .hasSize(10)
                     .allMatch(l -> l.endsWith("created (server dry run)"));
