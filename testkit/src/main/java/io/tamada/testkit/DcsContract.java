@@ -1,5 +1,6 @@
 package io.tamada.testkit;
 
+import static io.tamada.testkit.LeaseAssertions.assertBeforeExpiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -121,6 +122,31 @@ public abstract class DcsContract {
 
     private Deadline by() {
         return Deadline.after(harness().time(), harness().patience());
+    }
+
+    /// The earliest expiry of a lease or session that is requested next.
+    private Deadline expiryOf(Duration ttl) {
+        return Deadline.after(harness().time(), ttl);
+    }
+
+    private void assertMemberUntil(Deadline expiry, DistributedConfigStore reader)
+            throws InterruptedException {
+        ClusterView view = view(reader);
+        assertBeforeExpiry(expiry, () -> assertThat(view.members()).containsKey(A));
+    }
+
+    private void assertRefusedUntil(Deadline expiry, DistributedConfigStore other)
+            throws InterruptedException {
+        LeaseResult result = acquire(other, B);
+        assertBeforeExpiry(expiry, () -> refused(result));
+    }
+
+    private LeaseGrant renewBefore(
+            Deadline expiry, DistributedConfigStore store, LeaseGrant held, Duration ttl)
+            throws InterruptedException {
+        LeaseResult result = renew(store, held, ttl);
+        assertBeforeExpiry(expiry, () -> granted(result));
+        return granted(result);
     }
 
     private Deadline shortly() {
@@ -484,11 +510,14 @@ public abstract class DcsContract {
         void a_renewed_lease_outlives_its_ttl() throws InterruptedException {
             DistributedConfigStore store = open(A, brief());
             DistributedConfigStore other = open(B);
+            Deadline expiry = expiryOf(brief());
             LeaseGrant grant = granted(acquire(store, A, brief()));
             for (int i = 0; i < 25; i++) {
                 harness().pass(brief().dividedBy(10));
-                grant = granted(renew(store, grant, brief()));
-                refused(acquire(other, B));
+                Deadline next = expiryOf(brief());
+                grant = renewBefore(expiry, store, grant, brief());
+                expiry = next;
+                assertRefusedUntil(expiry, other);
             }
         }
 
@@ -572,12 +601,16 @@ public abstract class DcsContract {
         void a_member_that_keeps_its_session_stays() throws InterruptedException {
             DistributedConfigStore store = open(A, brief());
             DistributedConfigStore other = open(B);
+            Deadline expiry = expiryOf(brief());
             write(store, member(A));
             for (int i = 0; i < 25; i++) {
                 harness().pass(brief().dividedBy(10));
-                applied(store.keepSession(brief(), by()));
+                Deadline next = expiryOf(brief());
+                WriteResult kept = store.keepSession(brief(), by());
+                assertBeforeExpiry(expiry, () -> applied(kept));
+                expiry = next;
             }
-            assertThat(view(other).members()).containsKey(A);
+            assertMemberUntil(expiry, other);
         }
 
         @Test
@@ -594,9 +627,11 @@ public abstract class DcsContract {
             }
             passUntil("the member is gone", () -> view(other).members().isEmpty());
             refused(store.keepSession(brief(), by()));
+            Deadline expiry = expiryOf(brief());
             write(store, member(A));
-            assertThat(view(other).members()).containsKey(A);
-            applied(store.keepSession(brief(), by()));
+            assertMemberUntil(expiry, other);
+            WriteResult kept = store.keepSession(brief(), by());
+            assertBeforeExpiry(expiry, () -> applied(kept));
         }
 
         @Test
@@ -607,8 +642,9 @@ public abstract class DcsContract {
             write(store, member(A));
             LeaseGrant lost = granted(acquire(store, A, brief()));
             passUntil("the lease has run out", () -> view(other).leader().isFree());
+            Deadline expiry = expiryOf(brief());
             write(store, member(A));
-            assertThat(view(other).members()).containsKey(A);
+            assertMemberUntil(expiry, other);
             refused(renew(store, lost, brief()));
             assertThat(view(other).leader().isFree()).isTrue();
             if (harness().capabilities().expiry() == DcsCapabilities.Expiry.STORE) {
@@ -621,16 +657,20 @@ public abstract class DcsContract {
         void another_ttl_keeps_the_leader_and_the_member() throws Exception {
             DistributedConfigStore store = open(A, brief());
             DistributedConfigStore other = open(B);
+            Deadline first = expiryOf(brief());
             write(store, member(A));
             LeaseGrant held = granted(acquire(store, A, brief()));
             Duration longer = brief().multipliedBy(3);
-            LeaseGrant renewed = granted(store.renewLeader(new LeaseRenewal(held, longer), by()));
+            Deadline second = expiryOf(longer);
+            LeaseGrant renewed = renewBefore(first, store, held, longer);
             assertThat(renewed.ttl()).isGreaterThanOrEqualTo(longer);
+            assertMemberUntil(first, other);
             harness().pass(brief().multipliedBy(2));
-            refused(acquire(other, B));
-            assertThat(view(other).members()).containsKey(A);
-            granted(store.renewLeader(new LeaseRenewal(renewed, brief()), by()));
-            refused(acquire(other, B));
+            assertRefusedUntil(second, other);
+            assertMemberUntil(second, other);
+            Deadline third = expiryOf(brief());
+            renewBefore(second, store, renewed, brief());
+            assertRefusedUntil(third, other);
             passUntil("the shorter lease has run out", () -> view(other).leader().isFree());
         }
     }

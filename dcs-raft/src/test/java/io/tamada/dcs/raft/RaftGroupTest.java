@@ -1,17 +1,22 @@
 package io.tamada.dcs.raft;
 
 import static io.tamada.dcs.raft.RaftGroup.in;
+import static io.tamada.testkit.LeaseAssertions.assertBeforeExpiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,16 +28,12 @@ class RaftGroupTest {
     void everyMemberSeesWhatAnyMemberWrote() throws Exception {
         try (RaftGroup group = RaftGroup.patient(3, folder)) {
             for (int i = 0; i < 3; i++) {
-                assertThat(
-                                group.store(i)
-                                        .put("k" + i, "v" + i, Precondition.absent(), null, in(20)))
-                        .isInstanceOf(WriteResult.Applied.class);
+                assertThat(create(group.store(i), "k" + i, null)).isTrue();
                 for (int reader = 0; reader < 3; reader++) {
                     assertThat(keys(group.store(reader))).contains("k" + i);
                 }
             }
-            assertThat(group.store(0).put("k1", "again", Precondition.absent(), null, in(20)))
-                    .isInstanceOf(WriteResult.Refused.class);
+            assertThat(create(group.store(0), "k1", null)).isFalse();
         }
     }
 
@@ -72,26 +73,21 @@ class RaftGroupTest {
     @Test
     void aSessionEndsWithItsKeysUnlessItIsRenewed() throws Exception {
         try (RaftGroup group = RaftGroup.patient(3, folder)) {
-            Session session = granted(group.store(0).openSession(Duration.ofSeconds(4), in(20)));
-            assertThat(
-                            group.store(1)
-                                    .put("leader", "a", Precondition.absent(), session, in(20))
-                                    .isApplied())
-                    .isTrue();
+            int ttl = 4;
+            Deadline expiry = in(ttl);
+            Session session = granted(group.store(0).openSession(Duration.ofSeconds(ttl), in(20)));
+            boolean created = create(group.store(1), "leader", session);
+            assertBeforeExpiry(expiry, () -> assertThat(created).isTrue());
             for (int i = 0; i < 12; i++) {
-                granted(group.store(2).renewSession(session, "leader", in(20)));
+                Deadline next = in(ttl);
+                SessionResult renewed = group.store(2).renewSession(session, "leader", in(20));
+                assertBeforeExpiry(expiry, () -> granted(renewed));
+                expiry = next;
                 Thread.sleep(400);
             }
-            assertThat(keys(group.store(1))).containsExactly("leader");
-            RaftGroup.await(
-                    "the session's end",
-                    () -> {
-                        try {
-                            return keys(group.store(1)).isEmpty();
-                        } catch (InterruptedException e) {
-                            throw new AssertionError(e);
-                        }
-                    });
+            List<String> kept = keys(group.store(1));
+            assertBeforeExpiry(expiry, () -> assertThat(kept).containsExactly("leader"));
+            Eventually.await("the session ends", () -> keys(group.store(1)).isEmpty());
             assertThat(group.store(0).renewSession(session, null, in(20)))
                     .isInstanceOf(SessionResult.Lost.class);
         }
@@ -100,6 +96,24 @@ class RaftGroupTest {
     static Session granted(SessionResult result) {
         assertThat(result).isInstanceOf(SessionResult.Granted.class);
         return ((SessionResult.Granted) result).session();
+    }
+
+    /// Writes a key that must be absent. An election leaves the outcome unknown, so it is settled
+    /// by reading the key.
+    ///
+    /// @return whether this call created it
+    private static boolean create(RaftStore store, String key, @Nullable Session session)
+            throws InterruptedException {
+        String value = UUID.randomUUID().toString();
+        Deadline by = in(60);
+        WriteResult result = store.put(key, value, Precondition.absent(), session, by);
+        if (!(result instanceof WriteResult.Unknown)) {
+            return result.isApplied();
+        }
+        while (result instanceof WriteResult.Unknown && !by.hasPassed()) {
+            result = store.put(key, value, Precondition.absent(), session, by);
+        }
+        return entries(store).stream().anyMatch(entry -> entry.value().equals(value));
     }
 
     /// Writes until it is certain. What is on its way to a leader that goes may have happened or
@@ -118,8 +132,12 @@ class RaftGroupTest {
     }
 
     static List<String> keys(RaftStore store) throws InterruptedException {
+        return entries(store).stream().map(Entry::key).toList();
+    }
+
+    private static List<Entry> entries(RaftStore store) throws InterruptedException {
         Range range = store.range(in(60));
         assertThat(range).isInstanceOf(Range.Seen.class);
-        return ((Range.Seen) range).entries().stream().map(entry -> entry.key()).toList();
+        return ((Range.Seen) range).entries();
     }
 }

@@ -1,0 +1,36 @@
+package io.tamada.testkit;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
+
+class LeaseAssertionsTest {
+
+    private static final Duration TTL = Duration.ofSeconds(3);
+
+    private final ManualTime time = new ManualTime();
+    private final Deadline expiry = Deadline.after(time, TTL);
+
+    private void assertViolation() {
+        LeaseAssertions.assertBeforeExpiry(
+                expiry,
+                () -> {
+                    throw new AssertionError("the lease is lost");
+                });
+    }
+
+    @Test
+    void aLeaseThatIsLostEarlyFailsTheTest() {
+        time.advance(TTL.minusMillis(1));
+        assertThatThrownBy(this::assertViolation).hasMessage("the lease is lost");
+    }
+
+    @Test
+    void aLeaseThatExpiredDuringAStallAbortsTheTest() {
+        time.advance(TTL.plusMillis(1));
+        assertThatThrownBy(this::assertViolation).isInstanceOf(TestAbortedException.class);
+    }
+}
