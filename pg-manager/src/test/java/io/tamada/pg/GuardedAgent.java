@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.guard.LeaseGuard;
 import java.io.BufferedReader;
@@ -40,8 +41,11 @@ final class GuardedAgent implements AutoCloseable {
     }
 
     /// Holds the lease for that long from now on.
-    void lead(Duration lease) throws IOException {
+    ///
+    /// @return when it has certainly expired
+    Deadline lead(Duration lease) throws IOException {
         tell("lead " + lease.toMillis());
+        return Deadline.after(TestServer.TIME, lease);
     }
 
     void standDown() throws IOException {

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,13 +29,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The real guard over a real server; the agent is a process that is really killed and frozen.
+///
+/// No test has to renew a lease in time: a short lease is either meant to expire, or is replaced
+/// while the guard is frozen.
 @Tag("integration")
 class LeaseGuardTest {
 
     private static final Duration SHORT = Duration.ofMillis(1500);
-
-    /// Long enough to be renewed in time on a busy machine.
-    private static final Duration MEDIUM = Duration.ofSeconds(4);
 
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final SystemTime TIME = new SystemTime();
@@ -88,14 +89,18 @@ class LeaseGuardTest {
     }
 
     @Test
-    void theServerOfAKilledAgentIsStopped() throws Exception {
-        long due = TIME.nanos() + SHORT.minus(LeaseMargins.GUARD).toNanos();
-        agent.lead(SHORT);
+    void theServerOfAKilledAgentIsStoppedBeforeAnotherMemberLeads() throws Exception {
         ProcessHandle guard = theGuard();
-        agent.kill();
+        try (Takeover takeover = new Takeover(server)) {
+            long due = TIME.nanos() + SHORT.minus(LeaseMargins.GUARD).toNanos();
+            Deadline expiry = agent.lead(SHORT);
+            agent.kill();
 
+            takeover.writeUntil(expiry);
+            assertThat(TIME.nanos()).as("not stopped before it had to be").isGreaterThan(due);
+            takeover.assertFencedAfter(expiry);
+        }
         awaitStopped();
-        assertThat(TIME.nanos()).as("not before it had to be").isGreaterThan(due);
         Eventually.await("the guard has ended", () -> !guard.isAlive());
     }
 
@@ -111,25 +116,29 @@ class LeaseGuardTest {
                         .start();
         agent.close();
         agent = new GuardedAgent(server.data(), "postgres-by-script");
-        agent.lead(SHORT);
-        agent.kill();
-
+        try (Takeover takeover = new Takeover(server)) {
+            Deadline expiry = agent.lead(SHORT);
+            agent.kill();
+            takeover.assertFencedAfter(expiry);
+        }
         awaitStopped();
         assertThat(session.waitFor(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void theServerOfAFrozenAgentIsStoppedAndStaysDownUntilTheAgentStandsDown() throws Exception {
-        agent.lead(SHORT);
-        OsProcess frozen = Objects.requireNonNull(OsProcess.of(agent.handle().pid()));
-        frozen.signal(Signal.STOP);
+        try (Takeover takeover = new Takeover(server)) {
+            Deadline expiry = agent.lead(SHORT);
+            Freezer.freeze(agent.handle());
+            takeover.assertFencedAfter(expiry);
+        }
         awaitStopped();
 
         // It comes up in somebody's hands, and is gone at once.
         var _ = server.run(new PostgresTask.StartPrimary(Duration.ofSeconds(2)));
         awaitStopped();
 
-        frozen.signal(Signal.CONT);
+        Freezer.thaw(agent.handle());
         agent.standDown();
         server.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
     }
@@ -137,26 +146,26 @@ class LeaseGuardTest {
     @Test
     void aRenewedLeaseAndAnAgentThatStoodDownLeaveTheServerAlone() throws Exception {
         long postmaster = server.postmasterPid();
-        agent.lead(MEDIUM);
-        agent.lead(LONG);
-        passed(MEDIUM);
-        agent.lead(MEDIUM);
-        agent.standDown();
         ProcessHandle guard = theGuard();
-        agent.kill();
+        Freezer.freeze(guard);
+        Deadline replaced = agent.lead(SHORT);
+        agent.lead(LONG);
+        Freezer.thaw(guard);
+        assertUndisturbed(postmaster, replaced.remaining().plus(SHORT));
 
+        Freezer.freeze(guard);
+        Deadline givenUp = agent.lead(SHORT);
+        agent.standDown();
+        agent.kill();
+        Freezer.thaw(guard);
         Eventually.await("the guard has ended, having nothing to do", () -> !guard.isAlive());
-        passed(MEDIUM);
-        assertThat(server.look().isUp()).isTrue();
-        assertThat(server.postmasterPid()).isEqualTo(postmaster);
+        assertUndisturbed(postmaster, givenUp.remaining());
     }
 
     @Test
     void theNextAgentsGuardReplacesTheLastOnesWithoutAGap() throws Exception {
         long postmaster = server.postmasterPid();
-        Duration lease = Duration.ofSeconds(12);
-        agent.lead(lease);
-        long over = TIME.nanos() + lease.toNanos();
+        agent.lead(LONG);
         ProcessHandle old = theGuard();
         agent.kill();
         assertThat(old.isAlive()).isTrue();
@@ -164,44 +173,56 @@ class LeaseGuardTest {
         agent = new GuardedAgent(server.data());
         agent.lead(LONG);
         Eventually.await("the old guard has ended", () -> !old.isAlive());
-        ProcessHandle next = theGuard();
-        passed(Duration.ofNanos(over - TIME.nanos()));
-        assertThat(next.isAlive()).isTrue();
-        assertThat(server.postmasterPid()).isEqualTo(postmaster);
+        assertThat(theGuard().isAlive()).isTrue();
+        assertUndisturbed(postmaster, SHORT);
 
-        // What the last agent had armed counts for an agent that never leads.
-        agent.lead(SHORT);
-        agent.kill();
-        agent = new GuardedAgent(server.data());
+        // What the last agent had armed applies under an agent that never leads.
+        try (Takeover takeover = new Takeover(server)) {
+            Deadline expiry = agent.lead(SHORT);
+            agent.kill();
+            agent = new GuardedAgent(server.data());
+            takeover.assertFencedAfter(expiry);
+        }
         awaitStopped();
+
+        // A new lease replaces the expired one that the guard has already enforced.
+        agent.lead(LONG);
+        server.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+        assertUndisturbed(server.postmasterPid(), SHORT);
     }
 
     @Test
     void aGuardThatIsKilledIsReplaced() throws Exception {
-        agent.lead(Duration.ofSeconds(6));
+        agent.lead(LONG);
         ProcessHandle first = theGuard();
         first.destroyForcibly();
         Eventually.await(
                 "another guard is on duty",
                 () -> agent.guards().stream().anyMatch(g -> g.isAlive() && !g.equals(first)));
         // Answered when it is ready.
-        agent.lead(Duration.ofSeconds(6));
+        agent.lead(LONG);
 
-        agent.kill();
+        try (Takeover takeover = new Takeover(server)) {
+            Deadline expiry = agent.lead(SHORT);
+            agent.kill();
+            takeover.assertFencedAfter(expiry);
+        }
         awaitStopped();
     }
 
     @Test
     void aGuardThatWakesLateStrikesAtOnce() throws Exception {
         agent.lead(LONG);
-        OsProcess guard = Objects.requireNonNull(OsProcess.of(theGuard().pid()));
-        guard.signal(Signal.STOP);
-        agent.lead(SHORT);
-        agent.kill();
-        passed(SHORT);
-        assertThat(server.look().isUp()).isTrue();
+        ProcessHandle guard = theGuard();
+        try (Takeover takeover = new Takeover(server)) {
+            Freezer.freeze(guard);
+            Deadline expiry = agent.lead(SHORT);
+            agent.kill();
+            assertUndisturbed(server.postmasterPid(), expiry.remaining());
 
-        guard.signal(Signal.CONT);
+            Freezer.thaw(guard);
+            takeover.assertFencedAfter(Deadline.after(TIME, LeaseMargins.GUARD));
+        }
         awaitStopped();
     }
 
@@ -212,12 +233,13 @@ class LeaseGuardTest {
         TestServer other = new TestServer("other", folder);
         try {
             other.bootstrap();
-            agent.lead(SHORT);
+            ProcessHandle guard = theGuard();
             // A number from an old file that somebody else has got.
             server.manager.fence(server.soon());
             Files.writeString(server.data().resolve("postmaster.pid"), stranger.pid() + "\n");
+            agent.lead(SHORT);
             agent.kill();
-            passed(SHORT.multipliedBy(2));
+            Eventually.await("the guard has done its work and ended", () -> !guard.isAlive());
 
             assertThat(stranger.isAlive()).isTrue();
             assertThat(other.look().isUp()).isTrue();
@@ -274,9 +296,10 @@ class LeaseGuardTest {
                 "PostgreSQL is stopped", () -> server.look() instanceof LocalPostgres.Stopped);
     }
 
-    /// Waits until that long has passed: what must not happen needs the time to happen in.
-    private static void passed(Duration time) {
-        long until = TIME.nanos() + time.toNanos();
-        Eventually.await("time has passed", LONG, () -> TIME.nanos() - until > 0);
+    /// What must not happen needs the time to happen in.
+    private static void assertUndisturbed(long postmaster, Duration time) {
+        ProcessHandle process = ProcessHandle.of(postmaster).orElseThrow();
+        Eventually.holdsFor("the server runs", time, process::isAlive);
+        assertThat(server.sql("SELECT pg_is_in_recovery()")).isEqualTo("f");
     }
 }

@@ -275,9 +275,7 @@ final class TestServer implements AutoCloseable {
     }
 
     String sql(String statement, Credentials as) {
-        Site site = new Site(settings(), new CommandRunner());
-        try (Connection connection =
-                Sql.open(site.target(site.localAddress(false), as, "postgres").patient(PATIENCE))) {
+        try (Connection connection = connect(as)) {
             String trimmed = statement.stripLeading();
             if (trimmed.startsWith("SELECT") || trimmed.startsWith("SHOW")) {
                 return String.valueOf(Sql.one(connection, statement));
@@ -287,6 +285,11 @@ final class TestServer implements AutoCloseable {
         } catch (SQLException e) {
             throw new AssertionError(statement, e);
         }
+    }
+
+    Connection connect(Credentials as) throws SQLException {
+        Site site = new Site(settings(), new CommandRunner());
+        return Sql.open(site.target(site.localAddress(false), as, "postgres").patient(PATIENCE));
     }
 
     long postmasterPid() {
