@@ -44,9 +44,27 @@ class ServiceNoticeTest {
     }
 
     @Test
-    void nobodyListeningIsNoTrouble() {
-        new ServiceNotice(null).ready();
-        new ServiceNotice(directory.resolve("nobody").toString()).ready();
-        new ServiceNotice("x".repeat(200)).stopping();
+    void aMessageWithoutAListenerIsDropped() throws Throwable {
+        String path = directory.resolve("late").toString();
+        ServiceNotice notice = new ServiceNotice(path);
+        notice.ready();
+        try (NotifySocket manager = new NotifySocket(path)) {
+            notice.stopping();
+            assertThat(manager.next()).isEqualTo("STOPPING=1");
+            assertThat(manager.next()).isEmpty();
+        }
+    }
+
+    @Test
+    void nothingIsSentWithoutAnAddressOrToATruncatedOne() throws Throwable {
+        String name = "@tamada-long-" + ProcessHandle.current().pid();
+        String longest = name + "x".repeat(107 - name.length());
+        try (NotifySocket manager = new NotifySocket(longest)) {
+            new ServiceNotice(null).ready();
+            new ServiceNotice(longest + "x".repeat(100)).ready();
+            new ServiceNotice(longest).stopping();
+            assertThat(manager.next()).isEqualTo("STOPPING=1");
+            assertThat(manager.next()).isEmpty();
+        }
     }
 }
