@@ -24,11 +24,11 @@ class FirstProcessTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /// A build that runs in the background ignores INT and hands that on; a container doesn't.
+    /// A build in the background or under `nohup` passes on ignored signals; a container does not.
     private static final List<String> CONTAINER =
             List.of(
                     "env",
-                    "--default-signal=INT",
+                    "--default-signal=INT,HUP",
                     "unshare",
                     "--user",
                     "--map-root-user",
