@@ -31,19 +31,20 @@
     <connection>scm:git:${home.url}.git</connection>
   </scm>
 
-  <!-- A new module is one line here and one entry in bom/pom.xml; a new backend also goes into agent-cli, ctl-cli and dist. -->
+  <!-- A new module is one line here and one entry in bom/pom.xml; a new backend also goes into agent-cli, ctl-cli and dist.
+       A parallel build starts modules in this order, so those with the longest tests come first. -->
   <modules>
     <module>bom</module>
     <module>ha-core</module>
     <module>dcs-support</module>
     <module>configuration</module>
     <module>testkit</module>
+    <module>pg-manager</module>
     <module>dcs-raft</module>
     <module>dcs-etcd</module>
     <module>dcs-zookeeper</module>
     <module>dcs-consul</module>
     <module>dcs-kubernetes</module>
-    <module>pg-manager</module>
     <module>rest-api</module>
     <module>citus</module>
     <module>testkit-cluster</module>
@@ -51,6 +52,7 @@
     <module>ctl-cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
+    <module>harness</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>
     <module>examples/cluster-observer</module>
@@ -68,11 +70,14 @@
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What tests run: `mvn verify` leaves out the tests tagged `integration`, `mvn -Pit verify` runs all. -->
+    <!-- What tests run: `mvn verify` leaves out the tests tagged `integration`, `mvn -Pit verify` runs all.
+         `./check` leaves out those tagged `full`. -->
     <tests.excludedTags>integration</tests.excludedTags>
     <tests.timeoutSeconds>600</tests.timeoutSeconds>
-    <!-- Carriers: a virtual thread that waits for a class to be initialised keeps its own, and two are soon all. -->
-    <tests.jvmArguments>-Djdk.virtualThreadScheduler.parallelism=8 -Xmx512m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
+    <tests.forks>1</tests.forks>
+    <!-- Carriers: a virtual thread that waits for a class to be initialised keeps its own, and two are soon all.
+         A test JVM ends before the optimising compiler has earned back its processor time. -->
+    <tests.jvmArguments>-Djdk.virtualThreadScheduler.parallelism=8 -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -499,6 +504,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${tests.jvmArguments}</argLine>
+            <forkCount>${tests.forks}</forkCount>
             <excludedGroups>${tests.excludedTags}</excludedGroups>
             <!-- A test that hangs fails: its own limit first, in a thread that can be left behind, then the JVM's. -->
             <forkedProcessTimeoutInSeconds>${tests.timeoutSeconds}</forkedProcessTimeoutInSeconds>

@@ -59,6 +59,11 @@
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
+        <artifactId>tamada-pg-manager</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-raft</artifactId>
         <version>0.1.0-SNAPSHOT</version>
       </dependency>
@@ -80,11 +85,6 @@
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-dcs-kubernetes</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
-      </dependency>
-      <dependency>
-        <groupId>io.tamada</groupId>
-        <artifactId>tamada-pg-manager</artifactId>
         <version>0.1.0-SNAPSHOT</version>
       </dependency>
       <dependency>

@@ -57,6 +57,15 @@ sources() {
         -type f \( -path '*/src/main*' -o -name pom.xml -o -path ./LICENSE \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
 
+# compile_tools FOLDER SOURCE...: compiles programs of dev/ into a folder that then holds all they need beside the distribution's lib/.
+compile_tools() {
+    local into=$1
+    shift
+    mkdir -p "$into"
+    cp -r "$repository"/{harness,testkit}/target/classes/io "$into"
+    "$JAVA_HOME/bin/javac" -proc:none -d "$into" -cp "$into:$repository/dist/target/tamada/lib/*" "$@"
+}
+
 # start_cache FOLDER: where the launcher in that unpacked distribution looks for the classes that a member needs.
 start_cache() {
     local core
@@ -112,7 +121,7 @@ require_postgresql() {
 # the test report names them.
 require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
-    "$repository/dev/servers/install" etcd consul patroni postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer keepalived vip-manager prometheus ||
+    "$repository/dev/servers/install" etcd consul kubernetes patroni postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer keepalived vip-manager prometheus ||
         say "The tests of what is missing are skipped." >&2
 }
 

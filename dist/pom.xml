@@ -69,6 +69,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-harness</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -97,7 +103,6 @@
               <excludes>
                 <exclude>**/BadInputTest.java</exclude>
                 <exclude>**/ConfigureTest.java</exclude>
-                <exclude>**/MixedClusterTest.java</exclude>
                 <exclude>**/SpiloTest.java</exclude>
                 <exclude>**/cluster/*Test.java</exclude>
               </excludes>
@@ -111,12 +116,13 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <!-- Clusters mostly wait: two at a time. -->
-              <forkCount>2</forkCount>
+              <!-- Clusters mostly wait: three at a time. -->
+              <forkCount>3</forkCount>
+              <!-- The long tests then start early. -->
+              <runOrder>reversealphabetical</runOrder>
               <includes>
                 <include>**/BadInputTest.java</include>
                 <include>**/ConfigureTest.java</include>
-                <include>**/MixedClusterTest.java</include>
                 <include>**/SpiloTest.java</include>
                 <include>**/cluster/*Test.java</include>
               </includes>

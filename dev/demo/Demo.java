@@ -2,10 +2,16 @@ package demo;
 
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.harness.Account;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Member;
+import io.tamada.harness.PrivateFiles;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,15 +25,20 @@ public final class Demo {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /// Nobody waits until a lease has run out.
-    private static final Duration GAP_MAX = Duration.ofSeconds(Cluster.TTL_SECONDS).minusMillis(500);
+    private static final Duration GAP_MAX = Duration.ofSeconds(Timings.FAST.ttl()).minusMillis(500);
 
-    private static final Duration HOST_GAP_MAX = Duration.ofSeconds(Cluster.TTL_SECONDS + 5);
+    private static final Duration HOST_GAP_MAX = Duration.ofSeconds(Timings.FAST.ttl() + 5);
+
+    /// Short, so that the gaps are measured precisely.
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(5);
 
     private final TimeSource time = new SystemTime();
     private final Screen screen = new Screen(time);
     private final List<Result> results = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Cluster cluster;
+    private final Path folder;
+    private final boolean synchronous;
     private final int size;
 
     /// @param gap the longest time between two acknowledged writes
@@ -37,8 +48,10 @@ public final class Demo {
         void happen() throws IOException, InterruptedException;
     }
 
-    private Demo(Cluster cluster) {
+    private Demo(Cluster cluster, Path folder, boolean synchronous) {
         this.cluster = cluster;
+        this.folder = folder;
+        this.synchronous = synchronous;
         this.size = cluster.members().size();
     }
 
@@ -47,11 +60,15 @@ public final class Demo {
         Locale.setDefault(Locale.ROOT);
         Path folder = Path.of(arguments[0]);
         List<String> flags = List.of(arguments).subList(4, arguments.length);
-        Cluster cluster = Cluster.embedded(
-                folder, Path.of(arguments[1]), Path.of(arguments[2]), Integer.parseInt(arguments[3]), flags.contains("sync"));
+        boolean synchronous = flags.contains("sync");
+        Cluster cluster = new ClusterBuilder(folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]))
+                .members(Integer.parseInt(arguments[3]))
+                .timings(Timings.FAST)
+                .dynamic("synchronous_mode: " + synchronous)
+                .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));
         Runtime.getRuntime().addShutdownHook(cleanUp);
-        boolean good = new Demo(cluster).run(flags.contains("keep"));
+        boolean good = new Demo(cluster, folder, synchronous).run(flags.contains("keep"));
         if (flags.contains("keep") && good) {
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
@@ -61,15 +78,15 @@ public final class Demo {
 
     private static void cleanUp(Cluster cluster) {
         System.out.println("\n   stopping everything");
-        cluster.stop();
+        cluster.close();
     }
 
     private boolean run(boolean keep) {
         try {
             play(keep);
-        } catch (StepFailed | IOException | SQLException e) {
+        } catch (StepFailed | IOException | AssertionError e) {
             failures.add(e.getMessage());
-            cluster.members().forEach(this::showEndOfLog);
+            System.out.println(cluster.logs());
         } catch (InterruptedException e) {
             failures.add("interrupted");
         }
@@ -77,13 +94,13 @@ public final class Demo {
         return failures.isEmpty();
     }
 
-    private void play(boolean keep) throws IOException, SQLException, InterruptedException {
+    private void play(boolean keep) throws IOException, InterruptedException {
         long begin = time.nanos();
         screen.title(size + (size == 1 ? " member" : " members") + " with an embedded store"
-                + (cluster.isSynchronous() ? ", synchronous replication" : ""));
+                + (synchronous ? ", synchronous replication" : ""));
         cluster.start();
         screen.await("a primary accepts writes", PATIENCE, () -> cluster.primary().isPresent());
-        try (Writer writer = new Writer(cluster.endpoints(), time)) {
+        try (AcknowledgedWrites writer = new AcknowledgedWrites(cluster.members(), WRITE_PAUSE, WRITE_PAUSE)) {
             screen.await("first write acknowledged", PATIENCE, () -> writer.count() > 0);
             whole();
             screen.say("from the start to here: " + Screen.seconds(Duration.ofNanos(time.nanos() - begin)));
@@ -107,7 +124,7 @@ public final class Demo {
         }
     }
 
-    private void postmasterKilled(Writer writer) throws IOException, SQLException, InterruptedException {
+    private void postmasterKilled(AcknowledgedWrites writer) throws IOException, InterruptedException {
         Member primary = primary();
         Result result = event("the primary's postmaster is killed (kill -9)", "killed postmaster", writer, primary::killPostmaster);
         boolean same = primary().name().equals(primary.name());
@@ -117,10 +134,10 @@ public final class Demo {
         show();
     }
 
-    private void hostLost(Writer writer) throws IOException, SQLException, InterruptedException {
+    private void hostLost(AcknowledgedWrites writer) throws IOException, InterruptedException {
         Member primary = primary();
         Result result = event(
-                "the primary's host dies (agent and PostgreSQL killed at once)", "lost host", writer, primary::killEverything);
+                "the primary's host dies (agent and PostgreSQL killed at once)", "lost host", writer, primary::killHost);
         screen.say(primary().name() + " took over");
         if (primary().name().equals(primary.name())) {
             throw new StepFailed("the dead member is still said to be the primary");
@@ -136,9 +153,10 @@ public final class Demo {
         show();
     }
 
-    private void switchedOver(Writer writer) throws IOException, SQLException, InterruptedException {
+    private void switchedOver(AcknowledgedWrites writer) throws IOException, InterruptedException {
         Member primary = primary();
-        Member next = cluster.successor().orElseThrow(() -> new StepFailed("no standby can take over"));
+        Member next = (synchronous ? cluster.synchronousStandbys() : cluster.asynchronousStandbys())
+                .stream().findFirst().orElseThrow(() -> new StepFailed("no standby can take over"));
         Result result = event(
                 "planned switchover from " + primary.name() + " to " + next.name(),
                 "switchover",
@@ -159,20 +177,20 @@ public final class Demo {
     }
 
     /// Lets something happen, waits until writes are acknowledged again, and counts.
-    private Result event(String title, String step, Writer writer, Event event)
-            throws IOException, SQLException, InterruptedException {
+    private Result event(String title, String step, AcknowledgedWrites writer, Event event)
+            throws IOException, InterruptedException {
         screen.title(title);
-        int lostEarlier = writer.lost();
+        int lostEarlier = writer.lost().size();
         int before = writer.connections();
         long from = time.nanos();
         event.happen();
         screen.await("writes are acknowledged again", PATIENCE, () -> writer.connections() > before);
         int count = writer.count();
         screen.await("and go on", PATIENCE, () -> writer.count() > count + 20 && cluster.primary().isPresent());
-        Result result = new Result(step, writer.longestGapSince(from), Math.max(0, writer.lost() - lostEarlier));
+        Result result = new Result(step, writer.longestGapSince(from), Math.max(0, writer.lost().size() - lostEarlier));
         results.add(result);
         screen.say("write gap: " + result.gap().toMillis() + " ms; acknowledged writes lost: " + result.lost());
-        if (cluster.isSynchronous() && result.lost() > 0) {
+        if (synchronous && result.lost() > 0) {
             failures.add(step + ": " + result.lost() + " acknowledged writes were lost in synchronous mode");
         }
         return result;
@@ -192,8 +210,8 @@ public final class Demo {
                     size - 1 + (size == 2 ? " standby streams" : " standbys stream"),
                     PATIENCE,
                     () -> cluster.streaming() == size - 1);
-            if (cluster.isSynchronous()) {
-                screen.await("a standby is synchronous", PATIENCE, cluster::hasSynchronousStandby);
+            if (synchronous) {
+                screen.await("a standby is synchronous", PATIENCE, () -> !cluster.synchronousStandbys().isEmpty());
             }
         }
     }
@@ -207,33 +225,31 @@ public final class Demo {
         cluster.ctl("list").lines().forEach(line -> System.out.println("   " + line));
     }
 
-    private void summary(Writer writer) throws SQLException {
+    private void summary(AcknowledgedWrites writer) {
         screen.title("summary");
         System.out.printf("   %-20s %10s %14s%n", "", "write gap", "lost writes");
         for (Result result : results) {
             System.out.printf("   %-20s %7d ms %14d%n", result.step(), result.gap().toMillis(), result.lost());
         }
-        screen.say(writer.count() + " writes were acknowledged, of which " + writer.lost() + " are missing now");
+        screen.say(writer.count() + " writes were acknowledged, of which " + writer.lost().size() + " are missing now");
     }
 
-    private void showConnection() {
+    private void showConnection() throws IOException {
         String hosts = String.join(",", cluster.members().stream().map(_ -> "127.0.0.1").toList());
         String ports = String.join(
                 ",", cluster.members().stream().map(m -> Integer.toString(m.postgresPort())).toList());
+        Path passwords = PrivateFiles.write(folder.resolve("password"), passwordLine(Account.APPLICATION) + passwordLine(Account.SUPERUSER));
         screen.title("the cluster goes on");
-        screen.say("PGPASSFILE=" + cluster.passwordFile() + " psql 'host=" + hosts + " port=" + ports
-                + " user=postgres dbname=postgres target_session_attrs=read-write'");
-        screen.say("configuration and logs: " + cluster.passwordFile().getParent());
-        screen.say("to end it: ./demo --stop " + cluster.passwordFile().getParent());
+        screen.say("PGPASSFILE=" + passwords + " psql 'host=" + hosts + " port=" + ports
+                + " user=app dbname=postgres target_session_attrs=read-write'");
+        Member first = cluster.members().getFirst();
+        screen.say("as superuser, on " + first.name() + ": PGPASSFILE=" + passwords + " psql -h " + first.folder() + " -p "
+                + first.postgresPort() + " -U postgres");
+        screen.say("configuration and logs: " + folder);
+        screen.say("to end it: ./demo --stop " + folder);
     }
 
-    private void showEndOfLog(Member member) {
-        System.out.println("-- the end of the log of " + member.name());
-        try {
-            List<String> lines = Files.readAllLines(member.log());
-            lines.subList(Math.max(0, lines.size() - 15), lines.size()).forEach(System.out::println);
-        } catch (IOException e) {
-            System.out.println("(none)");
-        }
+    private static String passwordLine(Account account) {
+        return "*:*:*:" + account.user() + ":" + account.password() + "\n";
     }
 }

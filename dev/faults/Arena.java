@@ -1,5 +1,10 @@
 package demo;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Host;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,20 +54,14 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
 
     private static Cluster cluster(Folders folders, Flags flags, List<Host> hosts, Optional<EtcdStore> server)
             throws IOException {
-        Store store = server.isPresent()
-                ? server.get()
-                : new EmbeddedStore(folders.root(), folders.distribution(), hosts, Secrets.random());
-        return new Cluster(
-                folders.root(),
-                Cluster.Software.tamada(folders.distribution()),
-                folders.postgresPrograms(),
-                hosts,
-                store,
-                new Cluster.Settings(
-                        flags.value("mode").orElse("false"),
-                        flags.value("failsafe").orElse("false"),
-                        Cluster.Timings.FAST,
-                        "lease_guard: " + (flags.has("unguarded") ? "off" : "required") + "\n"));
+        ClusterBuilder builder = new ClusterBuilder(folders.root(), Software.tamada(folders.distribution()), folders.postgresPrograms())
+                .hosts(hosts)
+                .timings(Timings.FAST)
+                .dynamic("synchronous_mode: " + flags.value("mode").orElse("false"))
+                .dynamic("failsafe_mode: " + flags.value("failsafe").orElse("false"))
+                .settings("lease_guard: " + (flags.has("unguarded") ? "off" : "required"));
+        server.ifPresent(builder::dcs);
+        return builder.build();
     }
 
     private static EnumSet<Fault.Means> means(Flags flags) {
@@ -84,7 +83,7 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
 
     /// What it is, for people.
     String title(Flags flags) {
-        return SIZE + " members, " + (server.isPresent() ? "etcd" : "embedded store") + ", ttl " + Cluster.TTL_SECONDS
+        return SIZE + " members, " + (server.isPresent() ? "etcd" : "embedded store") + ", ttl " + Timings.FAST.ttl()
                 + " s, synchronous_mode " + flags.value("mode").orElse("false") + ", failsafe_mode "
                 + flags.value("failsafe").orElse("false") + ", lease guard "
                 + (flags.has("unguarded") ? "off" : "required") + (flags.has("divided") ? ", network namespaces" : "")
@@ -92,7 +91,7 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
     }
 
     void close() {
-        cluster.stop();
+        cluster.close();
         network.close();
     }
 }

@@ -1,6 +1,8 @@
 package demo;
 
 import io.tamada.ha.time.SystemTime;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +46,7 @@ public final class Chaos {
     /// @param faultsMin go on until so many have happened, however long it lasts
     /// @param writtenMax how long after the last fault was over writes have to go on
     /// @param guarded whether there is a lease guard
-    private record Options(Duration lasting, int faultsMin, Duration writtenMax, long seed, boolean guarded) {}
+    private record Options(Duration lasting, int faultsMin, Duration writtenMax, long seed, boolean guarded, boolean synchronous) {}
 
     /// A fault at work.
     private record Inflicted(Fault fault, Chronicle.Entry entry, long endNanos, Injector.Undo undo) {}
@@ -79,7 +81,8 @@ public final class Chaos {
                 flags.value("faults").map(Integer::parseInt).orElse(0),
                 flags.value("within").map(Long::parseLong).map(Duration::ofSeconds).orElse(CONVERGED_MAX),
                 Long.parseLong(arguments[4]),
-                !flags.has("unguarded"));
+                !flags.has("unguarded"),
+                flags.value("mode").isPresent());
         boolean good = new Chaos(options, arena)
                 .run("seed " + options.seed() + ", " + arena.title(flags), Path.of(arguments[5]));
         System.exit(good ? 0 : 1);
@@ -89,7 +92,7 @@ public final class Chaos {
         screen.title(title);
         try {
             play();
-        } catch (StepFailed | IOException | SQLException e) {
+        } catch (StepFailed | IOException | SQLException | AssertionError e) {
             chronicle.violated(Instant.now() + " " + e.getMessage());
         } catch (InterruptedException e) {
             chronicle.violated("interrupted");
@@ -113,7 +116,7 @@ public final class Chaos {
     private void play() throws IOException, SQLException, InterruptedException {
         cluster.start();
         for (int i = 0; i < Arena.SIZE; i++) {
-            writers.add(new NodeWriter(cluster.members().get(i), i, cluster.endpoints()));
+            writers.add(new NodeWriter(cluster.members().get(i), i));
         }
         screen.await("first write acknowledged", STARTED_MAX, () -> count() > 0);
         screen.await("all stream", STARTED_MAX, this::isWhole);
@@ -152,14 +155,14 @@ public final class Chaos {
             chronicle.violated("round " + round + ": " + (writes ? "not all members stream " : "no writes ")
                     + (writes ? CONVERGED_MAX : options.writtenMax()).toSeconds() + " s after the last fault was over");
         }
-        Set<Long> missing = Acknowledged.missing(writers, cluster.endpoints());
+        Set<Long> missing = Acknowledged.missing(writers, cluster);
         missing.removeAll(lost);
         lost.addAll(missing);
         chronicle.round(Duration.ofNanos(written - healed), Duration.ofNanos(whole - written), missing.size());
         if (!missing.isEmpty()) {
             screen.say(missing.size() + " acknowledged rows are lost");
         }
-        if (cluster.isSynchronous() && !missing.isEmpty() || options.guarded() && missing.size() > LOST_MAX) {
+        if (options.synchronous() && !missing.isEmpty() || options.guarded() && missing.size() > LOST_MAX) {
             chronicle.violated("round " + round + ": " + missing.size() + " acknowledged rows are lost");
         }
         remembers(earlier, round);
@@ -169,9 +172,6 @@ public final class Chaos {
         try {
             return StoreFacts.toldBy(member).lagMax() == lagMax;
         } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return false;
         }
     }
@@ -223,7 +223,7 @@ public final class Chaos {
     }
 
     private boolean isWhole() {
-        return cluster.streaming() == Arena.SIZE - 1 && (!cluster.isSynchronous() || cluster.hasSynchronousStandby());
+        return cluster.streaming() == Arena.SIZE - 1 && (!options.synchronous() || !cluster.synchronousStandbys().isEmpty());
     }
 
     /// What the store held outlives the faults; a member that has just started may not know at once.
@@ -237,9 +237,6 @@ public final class Chaos {
                     return loss.isEmpty();
                 } catch (IOException e) {
                     problem[0] = String.valueOf(e);
-                    return false;
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
                     return false;
                 }
             };

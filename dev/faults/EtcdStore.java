@@ -1,5 +1,10 @@
 package demo;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Daemon;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Host;
+import io.tamada.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,11 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// One etcd server, a process of its own that can be killed, frozen and cut off.
-final class EtcdStore implements Store {
+final class EtcdStore implements Dcs {
 
     private static final Pattern REQUESTS =
             Pattern.compile("grpc_server_msg_received_total\\{.*grpc_service=\"etcdserverpb");
@@ -23,17 +29,15 @@ final class EtcdStore implements Store {
     private final Path folder;
     private final String program;
     private final Host host;
-    private final int clientPort;
-    private final int peerPort;
-    private Optional<Process> process = Optional.empty();
+    private final int clientPort = FreePorts.next();
+    private final int peerPort = FreePorts.next();
+    private final Daemon daemon;
 
-    EtcdStore(Path folder, String program, Host host) throws IOException {
+    EtcdStore(Path folder, String program, Host host) {
         this.folder = folder;
         this.program = program;
         this.host = host;
-        List<Integer> ports = Ports.free(2);
-        clientPort = ports.getFirst();
-        peerPort = ports.getLast();
+        daemon = new Daemon(folder, "etcd");
     }
 
     @Override
@@ -70,16 +74,12 @@ final class EtcdStore implements Store {
         }
         String client = "http://" + host.at(clientPort);
         String peer = "http://127.0.0.1:" + peerPort;
-        List<String> command = new ArrayList<>(List.of("setsid"));
-        command.addAll(host.enter());
+        List<String> command = new ArrayList<>(host.enter());
         command.addAll(List.of(
                 program, "--name", "store", "--data-dir", folder.resolve("data").toString(),
                 "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
                 "--initial-advertise-peer-urls", peer, "--initial-cluster", "store=" + peer));
-        process = Optional.of(new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("etcd.log").toFile()))
-                .start());
+        daemon.start(command, Map.of());
     }
 
     /// How many requests it has had so far, by its own count; empty when it doesn't answer. Calls by the gRPC interface and by
@@ -101,11 +101,11 @@ final class EtcdStore implements Store {
     }
 
     Optional<ProcessHandle> process() {
-        return process.map(Process::toHandle).filter(ProcessHandle::isAlive);
+        return daemon.process();
     }
 
     @Override
     public void stop() {
-        process().ifPresent(ProcessHandle::destroyForcibly);
+        daemon.kill();
     }
 }

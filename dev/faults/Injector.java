@@ -1,5 +1,7 @@
 package demo;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -57,7 +59,7 @@ final class Injector {
             }
             case FREEZE_BACKEND -> freeze(backend(victim, fault.number()));
             case KILL_MEMBER -> {
-                victim.killEverything();
+                kill(victim);
                 yield () -> start(victim);
             }
             case FREEZE_MEMBER -> freeze(victim.processes());
@@ -69,7 +71,7 @@ final class Injector {
                 yield this::startAll;
             }
             case KILL_MEMBERS -> {
-                cluster.members().forEach(Member::killEverything);
+                cluster.members().forEach(Injector::kill);
                 yield this::startAll;
             }
             case CUT_ONE_WAY -> cut(one(number, other));
@@ -97,6 +99,11 @@ final class Injector {
             case CUT_TO_STORE -> cut(one(number, storeNumber()));
             case CUT_BY_STORE -> cut(one(storeNumber(), number));
         };
+    }
+
+    /// Without waiting for the processes to end: they can't while their disk is frozen.
+    private static void kill(Member victim) {
+        victim.processes().forEach(ProcessHandle::destroyForcibly);
     }
 
     private EtcdStore server() {
@@ -173,7 +180,7 @@ final class Injector {
         Thread.ofVirtual().start(() -> {
             try {
                 cluster.ctl(command);
-            } catch (IOException | StepFailed e) {
+            } catch (IOException e) {
                 // Refused: it can't be done just now.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.harness.Host;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,13 @@
 package demo;
 
+import io.tamada.harness.Member;
+import io.tamada.harness.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +20,7 @@ final class NodeWriter implements AutoCloseable {
 
     static final String TABLE = "chaos_rows";
     private static final long PAUSE_MILLIS = 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long IDS_EACH = 1_000_000_000L;
 
     /// What its client sees of a server.
@@ -33,16 +37,14 @@ final class NodeWriter implements AutoCloseable {
     record Change(long nanos, Role role) {}
 
     private final Member member;
-    private final Endpoints endpoints;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
     private final List<Row> rows = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
     private long nextId;
 
-    NodeWriter(Member member, int index, Endpoints endpoints) {
+    NodeWriter(Member member, int index) {
         this.member = member;
-        this.endpoints = endpoints;
         this.nextId = index * IDS_EACH;
         changes.add(new Change(System.nanoTime(), Role.DOWN));
         this.thread = Thread.ofPlatform().daemon().name("writer-" + member.name()).start(this::run);
@@ -54,7 +56,7 @@ final class NodeWriter implements AutoCloseable {
 
     private void run() {
         while (!pause()) {
-            try (Connection connection = endpoints.connect(member.server());
+            try (Connection connection = Sql.connect(member.postgresAddress(), TIMEOUT);
                     Statement statement = connection.createStatement()) {
                 while (isReadOnly(statement)) {
                     saw(Role.STANDBY);

@@ -1,13 +1,9 @@
 package demo;
 
-import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,24 +15,20 @@ import java.util.regex.Pattern;
 ///
 /// @param config the dynamic configuration
 /// @param history one line for each change of timeline, oldest first, each with the timeline that ended and where it did
-record StoreFacts(Map<String, Object> config, List<String> history) {
+record StoreFacts(Map<?, ?> config, List<String> history) {
 
     private static final String CHANGED = "maximum_lag_on_failover";
     private static final Pattern TITLE = Pattern.compile("Cluster: \\S+ \\(([^)]*)\\)");
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .connectTimeout(Duration.ofSeconds(1))
-            .version(HttpClient.Version.HTTP_1_1)
-            .build();
 
     /// @throws IOException when the member doesn't tell
-    static StoreFacts toldBy(Member member) throws IOException, InterruptedException {
+    static StoreFacts toldBy(Member member) throws IOException {
         List<String> history = new ArrayList<>();
         try {
-            for (Object line : (List<?>) Json.parse(send(member, "GET", "/history", ""))) {
+            for (Object line : (List<?>) member.rest().json("/history").value()) {
                 List<?> parts = (List<?>) line;
                 history.add(parts.get(0) + "@" + parts.get(1));
             }
-            return new StoreFacts(Json.parseObject(send(member, "GET", "/config", "")), history);
+            return new StoreFacts((Map<?, ?>) member.rest().json("/config").value(), history);
         } catch (JsonException e) {
             throw new IOException(member.name() + " tells something that isn't JSON", e);
         }
@@ -49,8 +41,8 @@ record StoreFacts(Map<String, Object> config, List<String> history) {
     }
 
     /// Changes the configuration, so that there is something new to be kept.
-    static void change(Member member, long lagMax) throws IOException, InterruptedException {
-        send(member, "PATCH", "/config", "{\"" + CHANGED + "\": " + lagMax + "}");
+    static void change(Member member, long lagMax) throws IOException {
+        member.rest().configure(Map.of(CHANGED, lagMax));
     }
 
     /// What was changed last; 0 when nothing is said of it.
@@ -68,19 +60,5 @@ record StoreFacts(Map<String, Object> config, List<String> history) {
             return Optional.of("the history was " + earlier.history + " and is " + history);
         }
         return Optional.empty();
-    }
-
-    private static String send(Member member, String method, String path, String body)
-            throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(member.rest() + path))
-                .timeout(Duration.ofSeconds(5))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new IOException(
-                    member.name() + " answers " + method + " " + path + " with " + answer.statusCode() + ": " + answer.body());
-        }
-        return answer.body();
     }
 }

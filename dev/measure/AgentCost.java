@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.harness.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,9 @@
 package demo;
 
 import io.tamada.ha.time.SystemTime;
+import io.tamada.harness.Host;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +18,6 @@ import java.util.Map;
 ///
 /// Started by the script `dev/benchmark`, which explains the options.
 public final class Benchmark {
-
-    private static final Cluster.Timings STANDARD = new Cluster.Timings(30, 10, 10);
 
     private final Screen screen = new Screen(new SystemTime());
     private final List<String> problems = new ArrayList<>();
@@ -70,19 +71,19 @@ public final class Benchmark {
 
     private static List<Contender> contenders(Path distribution, Path patroni, Path cache, List<String> names) {
         Host cached = Host.LOOPBACK.below("env", "TAMADA_START_CACHE=" + cache);
-        Cluster.Software tamada = Cluster.Software.tamada(distribution);
+        Software tamada = Software.tamada(distribution);
         Map<String, Contender> all = new LinkedHashMap<>();
         all.put(
                 "patroni",
                 new Contender(
                         "Patroni",
-                        new Cluster.Software(patroni.resolve("patroni"), patroni.resolve("patronictl")),
-                        STANDARD,
+                        Software.patroni(patroni),
+                        Timings.DEFAULT,
                         false,
                         Host.LOOPBACK));
-        all.put("tamada", new Contender("Tamada", tamada, STANDARD, false, cached));
-        all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Cluster.Timings.FAST, false, cached));
-        all.put("embedded", new Contender("Tamada, embedded store", tamada, STANDARD, true, Host.LOOPBACK));
+        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false, cached));
+        all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false, cached));
+        all.put("embedded", new Contender("Tamada, embedded store", tamada, Timings.DEFAULT, true, Host.LOOPBACK));
         return all.entrySet().stream()
                 .filter(each -> names.isEmpty() || names.contains(each.getKey()))
                 .map(Map.Entry::getValue)
@@ -148,13 +149,13 @@ public final class Benchmark {
         }
         try {
             part.play(trial);
-        } catch (StepFailed | IOException | SQLException e) {
+        } catch (StepFailed | IOException | SQLException | AssertionError e) {
             failed(contender, e);
             stop(contender);
         }
     }
 
-    private void failed(Contender contender, Exception cause) {
+    private void failed(Contender contender, Throwable cause) {
         String problem = contender.title() + ": " + cause.getMessage();
         problems.add(problem);
         screen.say("FAILED: " + problem);
@@ -214,7 +215,7 @@ public final class Benchmark {
     }
 
     private static String timings(Contender contender) {
-        Cluster.Timings timings = contender.timings();
+        Timings timings = contender.timings();
         return timings.ttl() + "/" + timings.loopWait() + "/" + timings.retryTimeout();
     }
 

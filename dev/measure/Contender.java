@@ -1,5 +1,8 @@
 package demo;
 
+import io.tamada.harness.Host;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -10,15 +13,15 @@ import java.util.stream.Collectors;
 final class Contender {
 
     private final String title;
-    private final Cluster.Software software;
-    private final Cluster.Timings timings;
+    private final Software software;
+    private final Timings timings;
     private final boolean embedded;
     private final Host host;
     private final Map<Measure, List<Double>> results = new EnumMap<>(Measure.class);
 
     /// @param embedded whether the store is the embedded one; then no faults are made
     /// @param host where its members run
-    Contender(String title, Cluster.Software software, Cluster.Timings timings, boolean embedded, Host host) {
+    Contender(String title, Software software, Timings timings, boolean embedded, Host host) {
         this.title = title;
         this.software = software;
         this.timings = timings;
@@ -30,11 +33,11 @@ final class Contender {
         return title;
     }
 
-    Cluster.Software software() {
+    Software software() {
         return software;
     }
 
-    Cluster.Timings timings() {
+    Timings timings() {
         return timings;
     }
 

@@ -1,5 +1,10 @@
 package demo;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Host;
+import io.tamada.harness.Member;
 import io.tamada.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -23,7 +28,7 @@ final class LonePrimary implements AutoCloseable {
     private final Thread atExit = new Thread(this::kill);
 
     /// A server that is reached by this way alone.
-    private record Behind(TcpProxy way, EtcdStore etcd) implements Store {
+    private record Behind(TcpProxy way, EtcdStore etcd) implements Dcs {
         @Override
         public String section(int member, Path folder) {
             return "etcd3:\n  hosts: '" + Host.LOOPBACK.at(way.port()) + "'\n  use_proxies: true\n";
@@ -50,10 +55,13 @@ final class LonePrimary implements AutoCloseable {
         // The standard margin, unless it leaves too little of a short lease.
         String watchdog = "watchdog: {mode: required, device: %s, safety_margin: %d}\nlease_guard: off\n"
                 .formatted(device, Math.min(5, contender.timings().ttl() / 5));
-        Cluster.Settings settings = new Cluster.Settings("false", "false", contender.timings(), watched ? watchdog : "");
-        cluster = new Cluster(folder, contender.software(), programs.postgres(), List.of(host), new Behind(way, etcd), settings);
+        ClusterBuilder builder = new ClusterBuilder(folder, contender.software(), programs.postgres())
+                .hosts(List.of(host))
+                .dcs(new Behind(way, etcd))
+                .timings(contender.timings());
+        cluster = (watched ? builder.settings(watchdog) : builder).build();
         member = cluster.members().getFirst();
-        writer = new NodeWriter(member, 0, cluster.endpoints());
+        writer = new NodeWriter(member, 0);
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
@@ -85,12 +93,11 @@ final class LonePrimary implements AutoCloseable {
     }
 
     void stopInOrder() {
-        member.terminate();
-        member.awaitEnd(PATIENCE.toSeconds());
+        member.stop();
     }
 
     private void kill() {
-        member.killEverything();
+        member.killHost();
         etcd.stop();
     }
 

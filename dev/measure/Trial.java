@@ -1,5 +1,9 @@
 package demo;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Host;
+import io.tamada.harness.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,16 +57,11 @@ final class Trial implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(new EtcdStore(
                         Files.createDirectories(folder.resolve("etcd")), programs.etcd().toString(), Host.LOOPBACK));
-        Store store = server.isPresent()
-                ? server.get()
-                : new EmbeddedStore(folder, programs.distribution(), hosts, Secrets.random());
-        cluster = new Cluster(
-                folder,
-                contender.software(),
-                programs.postgres(),
-                hosts,
-                store,
-                Cluster.Settings.of(contender.timings()));
+        ClusterBuilder builder = new ClusterBuilder(folder, contender.software(), programs.postgres())
+                .hosts(hosts)
+                .timings(contender.timings());
+        server.ifPresent(builder::dcs);
+        cluster = builder.build();
     }
 
     // ---- without faults
@@ -86,7 +85,7 @@ final class Trial implements AutoCloseable {
     private void write() {
         List<NodeWriter> begun = new ArrayList<>();
         for (Member member : cluster.members()) {
-            begun.add(new NodeWriter(member, writersMade++, cluster.endpoints()));
+            begun.add(new NodeWriter(member, writersMade++));
         }
         writers = begun;
     }
@@ -173,7 +172,7 @@ final class Trial implements AutoCloseable {
         Member second = primary();
         missing += gap(Measure.AGENT_STOPPED, second::terminate, () -> startAgain(second));
         Member third = primary();
-        missing += gap(Measure.HOST_LOST, third::killEverything, third::start);
+        missing += gap(Measure.HOST_LOST, third::killHost, third::start);
         contender.measured(Measure.OTHERS_LOST, missing);
         long from = System.nanoTime();
         contender.measured(Measure.FROZEN_LOST, freeze(Measure.AGENT_FROZEN, primary().agent().stream().toList()));
@@ -232,13 +231,13 @@ final class Trial implements AutoCloseable {
     }
 
     private void switchOver() throws IOException, InterruptedException {
-        screen.await("somebody can take over", PATIENCE, () -> cluster.successor().isPresent());
-        String next = cluster.successor().orElseThrow(() -> new StepFailed("nobody can take over")).name();
+        screen.await("somebody can take over", PATIENCE, () -> !cluster.asynchronousStandbys().isEmpty());
+        String next = cluster.asynchronousStandbys().stream().findFirst().orElseThrow(() -> new StepFailed("nobody can take over")).name();
         cluster.ctl("switchover", "--candidate", next, "--force");
     }
 
     private static void startAgain(Member member) throws IOException {
-        member.awaitEnd(60);
+        member.awaitAgentExit();
         member.start();
     }
 
@@ -252,7 +251,7 @@ final class Trial implements AutoCloseable {
         contender.measured(measure, seconds(longestGapSince(from)));
         undo.happen();
         screen.await("all stream", PATIENCE, this::isWhole);
-        Set<Long> missing = Acknowledged.missing(writers, cluster.endpoints());
+        Set<Long> missing = Acknowledged.missing(writers, cluster);
         missing.removeAll(lost);
         lost.addAll(missing);
         return missing.size();
@@ -298,6 +297,6 @@ final class Trial implements AutoCloseable {
     @Override
     public void close() {
         stopWriting();
-        cluster.stop();
+        cluster.close();
     }
 }

@@ -60,6 +60,7 @@ class ArchitectureTest {
                     Map.entry("ctl-cli", Set.of("ha-core", "dcs-support", "configuration")),
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
+                    Map.entry("harness", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
                     Map.entry("simulator", Set.of("ha-core", "dcs-support", "testkit")),
                     Map.entry(
                             "testkit-cluster",

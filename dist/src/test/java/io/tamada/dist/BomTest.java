@@ -9,7 +9,7 @@ class BomTest {
 
     /// Not published: the BOM itself, and what is built from the others and used by nobody's build.
     private static final Set<String> NOT_IN_BOM =
-            Set.of("bom", "dist", "examples", "benchmarks", "e2e");
+            Set.of("bom", "dist", "examples", "benchmarks", "harness", "e2e");
 
     private final Pom root = Pom.read(SourceTree.TOP);
     private final Pom bom = Pom.read(SourceTree.TOP.resolve("bom"));

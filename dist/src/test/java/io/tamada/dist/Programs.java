@@ -2,6 +2,7 @@ package io.tamada.dist;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tamada.harness.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +16,24 @@ public final class Programs {
 
     private Programs() {}
 
+    /// The unpacked distribution.
+    public static Software tamada() {
+        return Software.tamada(Path.of("target", "tamada").toAbsolutePath());
+    }
+
+    /// The real Patroni; the test is skipped where it is not there.
+    public static Software patroni() {
+        return Software.patroni(unpacked("patroni", "bin/patroni").resolveSibling(""));
+    }
+
     /// The agent of the unpacked distribution.
     public static Path agent() {
-        return Path.of("target", "tamada", "bin", "tamada").toAbsolutePath();
+        return tamada().agent();
     }
 
     /// The operator's command of the unpacked distribution.
     public static Path control() {
-        return agent().resolveSibling("tamadactl");
+        return tamada().ctl();
     }
 
     /// The folder of PostgreSQL's programs.

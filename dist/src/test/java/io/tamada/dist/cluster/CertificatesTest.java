@@ -3,6 +3,10 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -16,32 +20,35 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster whose REST interface, PostgreSQL and store speak TLS, as docs/security.md has it, gets
 /// certificates of another authority, as docs/operations.md has it.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("full")
 class CertificatesTest {
 
     @TempDir private Path folder;
-    private TestCluster cluster;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+    private Cluster cluster;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.configured(Files.createDirectory(folder.resolve("cluster")));
+        // The documented settings have the superuser verify the server, which takes TCP.
+        cluster = clusters.in(folder.resolve("cluster")).superuserOverTcp().build();
         Certificates first = Certificates.authority(folder.resolve("first"));
         Certificates next = Certificates.authority(folder.resolve("next"));
         Certificates.Signed before = first.sign("node", "127.0.0.1");
         Certificates.Signed after = next.sign("node", "127.0.0.1");
         Procedure rest = new Procedure("security.md", "The REST interface");
         Procedure others = new Procedure("security.md", "PostgreSQL and the embedded store");
-        for (TestMember member : cluster.members()) {
+        for (Member member : cluster.members()) {
             install(first, before, member.folder());
             install(next, after, Files.createDirectory(member.folder().resolve("next")));
             String address = "127.0.0.1:" + member.restPort();
@@ -52,7 +59,8 @@ class CertificatesTest {
                             .settings(member));
             member.edit(others.settings(member));
         }
-        cluster.started();
+        cluster.start();
+        cluster.awaitHealthy();
     }
 
     private static void install(Certificates authority, Certificates.Signed signed, Path folder)
@@ -63,16 +71,9 @@ class CertificatesTest {
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     }
 
-    @AfterEach
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
     @Test
     void anotherAuthorityTakesOverAndNobodyNotices() throws Exception {
-        TestMember[] all = cluster.members().toArray(TestMember[]::new);
+        Member[] all = cluster.members().toArray(Member[]::new);
         List<String> started = cluster.startTimes();
         Procedure renewal = new Procedure("operations.md", "Renew certificates");
 
@@ -89,15 +90,15 @@ class CertificatesTest {
         // From here on each new connection is judged by the new authority alone.
         isWell();
         assertThat(cluster.startTimes()).as("PostgreSQL was not restarted").isEqualTo(started);
-        for (TestMember member : all) {
+        for (Member member : all) {
             Eventually.await(
                     member.name() + "'s PostgreSQL shows the new certificate",
                     () -> showsCertificateOf(member, folder.resolve("next/ca.crt")));
         }
-        TestMember leader = cluster.awaitPrimary();
+        Member leader = cluster.awaitPrimary();
         Procedure trial = new Procedure("getting-started.md", "5. Try it before you need it");
         trial.run("tamadactl -c /etc/tamada/node.yml switchover demo --force", all[0]);
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(cluster.awaitPrimary()).isNotSameAs(leader);
         assertThat(trial.run("tamadactl -c /etc/tamada/node.yml why", all[0]))
                 .contains(leader.name());
@@ -107,23 +108,23 @@ class CertificatesTest {
 
     /// To an operator, and to a load balancer that trusts whom its machine trusts.
     private void isWell() throws Exception {
-        TestCluster.Ran list = cluster.control("", "list");
+        Software.Result list = cluster.control("", "list");
         assertThat(list.err()).isEmpty();
         assertThat(list.out().lines().filter(line -> line.contains("| streaming"))).hasSize(2);
         assertThat(cluster.storeServers()).isEqualTo(3);
-        for (TestMember member : cluster.members()) {
+        for (Member member : cluster.members()) {
             Eventually.await(member.name() + " is healthy", () -> readiness(member) == 200);
         }
     }
 
-    private static int readiness(TestMember member) throws IOException, InterruptedException {
+    private static int readiness(Member member) throws IOException, InterruptedException {
         Path authorities = member.folder().resolve("ca.crt");
         try (HttpClient client =
                 HttpClient.newBuilder()
                         .sslContext(new PemTls("check", authorities, null, null, true).context())
                         .build()) {
             return client.send(
-                            HttpRequest.newBuilder(member.uri("/readiness"))
+                            HttpRequest.newBuilder(member.rest().uri("/readiness"))
                                     .timeout(Duration.ofSeconds(5))
                                     .build(),
                             HttpResponse.BodyHandlers.discarding())
@@ -131,8 +132,8 @@ class CertificatesTest {
         }
     }
 
-    private boolean showsCertificateOf(TestMember member, Path authority) throws Exception {
-        return new Shell(folder, Map.of("PGPASSWORD", TestCluster.PASSWORD))
+    private boolean showsCertificateOf(Member member, Path authority) throws Exception {
+        return new Shell(folder, Map.of("PGPASSWORD", Account.SUPERUSER.password()))
                 .run(
                         "psql",
                         "host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=verify-ca sslrootcert=%s"

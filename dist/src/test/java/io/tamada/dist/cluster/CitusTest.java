@@ -2,44 +2,43 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
-import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A coordinator and one group of workers, two members each: the coordinator's table of nodes
 /// follows whoever leads them.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("full")
 class CitusTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
-    private EtcdServer etcd;
-    private TestCluster coordinators;
-    private TestCluster workers;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+    private Cluster coordinators;
+    private Cluster workers;
 
     /// A row of the table.
     private record Node(int group, boolean primary, int id) {}
@@ -49,49 +48,30 @@ class CitusTest {
     @BeforeEach
     void start() throws IOException {
         Path programs = CitusStandIn.install(folder.resolve("postgresql"));
-        etcd = EtcdServer.single(folder).start().serving();
-        CompletableFuture<TestCluster> first =
-                CompletableFuture.supplyAsync(() -> group(0, programs));
-        try {
-            workers = group(1, programs);
-        } finally {
-            coordinators = first.join();
-        }
+        Dcs dcs = Dcs.etcd(clusters.etcd(folder).port());
+        coordinators = group(0, programs, dcs);
+        workers = group(1, programs, dcs);
+        coordinators.start();
+        workers.start();
+        coordinators.awaitHealthy();
+        workers.awaitHealthy();
     }
 
-    private TestCluster group(int number, Path programs) {
-        String sections =
-                "etcd3: {host: 127.0.0.1:%d}%ncitus: {group: %d, database: shop}"
-                        .formatted(etcd.port(), number);
-        try {
-            return TestCluster.start(
-                    Files.createDirectory(folder.resolve("group" + number)),
-                    Collections.nCopies(2, new TestCluster.Store(sections, Map.of())),
-                    new TestCluster.Servers(programs, List.of()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    @AfterEach
-    void stop() {
-        for (AutoCloseable one : new AutoCloseable[] {workers, coordinators, etcd}) {
-            try {
-                if (one != null) {
-                    one.close();
-                }
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-        }
+    private Cluster group(int number, Path programs, Dcs dcs) throws IOException {
+        return clusters.in(folder.resolve("group" + number))
+                .members(2)
+                .dcs(dcs)
+                .postgres(programs)
+                .settings("citus: {group: %d, database: shop}".formatted(number))
+                .build();
     }
 
     @Test
     void theTableOfNodesFollowsThePrimaries() throws Exception {
         awaitTable(workers.awaitPrimary());
         int row = node(workers.awaitPrimary()).id();
-        TestMember first = workers.awaitPrimary();
-        TestMember second = other(workers, first);
+        Member first = workers.awaitPrimary();
+        Member second = other(workers, first);
 
         // Whoever asks where to write waits for the end of the switchover, and is never sent away.
         AtomicBoolean over = new AtomicBoolean();
@@ -104,12 +84,12 @@ class CitusTest {
         client.join();
         assertThat(node(second).id()).as("the shards belong to the row").isEqualTo(row);
 
-        TestMember coordinator = coordinators.awaitPrimary();
-        coordinators.awaitWhole();
+        Member coordinator = coordinators.awaitPrimary();
+        coordinators.awaitHealthy();
         coordinators.switchOver(coordinator, other(coordinators, coordinator));
         awaitTable(second);
 
-        workers.awaitWhole();
+        workers.awaitHealthy();
         second.killHost();
         Eventually.await(
                 "the other worker leads",
@@ -119,16 +99,16 @@ class CitusTest {
                 "the table shows it", PATIENCE, () -> node(first).equals(new Node(1, true, row)));
 
         assertThat(coordinators.control("", "list").out())
-                .contains("+ Citus cluster: whole")
+                .contains("+ Citus cluster: demo")
                 .contains("| Group |");
     }
 
-    private static TestMember other(TestCluster cluster, TestMember member) {
-        return cluster.members().stream().filter(m -> m != member).findFirst().orElseThrow();
+    private static Member other(Cluster cluster, Member member) {
+        return cluster.membersExcept(member).getFirst();
     }
 
     /// Waits until all four servers are in the table as what they are.
-    private void awaitTable(TestMember worker) {
+    private void awaitTable(Member worker) {
         Eventually.await(
                 "the table shows " + worker.name() + " as the workers' primary",
                 PATIENCE,
@@ -138,7 +118,7 @@ class CitusTest {
                                 && node(coordinators.awaitPrimary()).primary());
     }
 
-    private Node node(TestMember member) throws SQLException {
+    private Node node(Member member) throws SQLException {
         return nodes().getOrDefault(member.postgresPort(), UNKNOWN);
     }
 
@@ -161,7 +141,7 @@ class CitusTest {
     }
 
     private Connection coordinator() throws SQLException {
-        return TestMember.connect(coordinators.awaitPrimary().postgresPort(), "shop");
+        return coordinators.awaitPrimary().connect("shop");
     }
 
     /// Looks up the workers' primary as Citus does for a write, again and again.

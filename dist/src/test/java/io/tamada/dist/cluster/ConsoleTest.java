@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
@@ -33,35 +36,29 @@ class ConsoleTest {
     private static final int DESKTOP = 1280;
 
     @TempDir private static Path folder;
+    @RegisterExtension private static final Clusters CLUSTERS = new Clusters();
 
-    private static TestCluster cluster;
+    private static Cluster cluster;
     private WebDriver browser;
-    private TestMember host;
+    private Member host;
 
     @BeforeAll
     static void startCluster() throws IOException {
         assumeTrue(
                 Programs.find("chromedriver").isPresent() && Programs.find("chromium").isPresent(),
                 "Chromium and its driver are not installed (Debian: chromium, chromium-driver)");
-        cluster = TestCluster.start(Files.createDirectory(folder.resolve("cluster")));
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        if (cluster != null) {
-            cluster.close();
-        }
+        cluster = CLUSTERS.in(folder.resolve("cluster")).start();
     }
 
     /// Opens the console of a replica: every member serves it, and passes on what is for others.
     @BeforeEach
     void open() throws IOException {
-        cluster.awaitWhole();
-        TestMember leader = cluster.awaitPrimary();
-        host = cluster.members().stream().filter(m -> m != leader).findFirst().orElseThrow();
+        cluster.awaitHealthy();
+        Member leader = cluster.awaitPrimary();
+        host = cluster.membersExcept(leader).getFirst();
         browser = WebDriver.start(Files.createTempDirectory(folder, "browser"));
         browser.use("light", DESKTOP, 900);
-        browser.open(host.uri("/console/"));
+        browser.open(host.rest().uri("/console/"));
         Eventually.await(
                 "the members are shown",
                 PATIENCE,
@@ -79,7 +76,7 @@ class ConsoleTest {
 
     @Test
     void aSwitchoverIsDoneWithTheKeyboardAlone() throws IOException {
-        TestMember before = cluster.awaitPrimary();
+        Member before = cluster.awaitPrimary();
         tabTo("Switchover…");
         browser.type(ENTER);
         Eventually.await(
@@ -88,7 +85,7 @@ class ConsoleTest {
         tabTo("Switch over");
         browser.type(ENTER);
         signIn("not-it");
-        signIn(TestCluster.PASSWORD);
+        signIn(Account.OPERATOR.password());
         awaitMessage("Successfully switched over to \"" + host.name() + "\"");
 
         assertThat(cluster.awaitPrimary().name()).isEqualTo(host.name());
@@ -126,7 +123,7 @@ class ConsoleTest {
         browser.run(
                 "document.querySelector('dialog [type=datetime-local]').value = '2099-01-01T12:00'");
         confirm("Restart");
-        signIn(TestCluster.PASSWORD);
+        signIn(Account.OPERATOR.password());
         awaitMessage(host.name() + ": Restart scheduled");
         Eventually.await(
                 "the plan is shown",
@@ -141,10 +138,10 @@ class ConsoleTest {
 
     @Test
     void membersAndConfigurationAreCommandedFromHere() throws IOException {
-        TestMember leader = cluster.awaitPrimary();
+        Member leader = cluster.awaitPrimary();
         press("Pause…");
         confirm("Pause");
-        signIn(TestCluster.PASSWORD);
+        signIn(Account.OPERATOR.password());
         awaitMessage("Paused.");
         awaitConfiguration(leader, text -> text.contains("\"pause\": true"));
         Eventually.await(
@@ -159,16 +156,16 @@ class ConsoleTest {
         Eventually.await(
                 "the configuration is there", () -> value("textarea").contains("\"loop_wait\": 1"));
         browser.run(
-                "const t = document.querySelector('textarea'); t.value = t.value.replace('\"ttl\": 10', '\"ttl\": 11')");
+                "const t = document.querySelector('textarea'); t.value = t.value.replace('\"ttl\": 20', '\"ttl\": 21')");
         confirm("Show the change");
         Eventually.await(
                 "the change is shown",
-                () -> text("dialog .changes tbody").replaceAll("\\s+", " ").equals("ttl 10 11"));
+                () -> text("dialog .changes tbody").replaceAll("\\s+", " ").equals("ttl 20 21"));
         confirm("Apply");
         awaitMessage("The configuration was changed.");
-        awaitConfiguration(leader, text -> text.contains("\"ttl\": 11"));
+        awaitConfiguration(leader, text -> text.contains("\"ttl\": 21"));
 
-        TestMember other =
+        Member other =
                 cluster.members().stream()
                         .filter(m -> m != host && m != leader)
                         .findFirst()
@@ -176,7 +173,7 @@ class ConsoleTest {
         press("Restart " + other.name());
         confirm("Restart");
         awaitMessage(other.name() + ": restarted successfully");
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         press("Reinitialize " + other.name());
         confirm("Reinitialize");
         Eventually.await(
@@ -209,7 +206,7 @@ class ConsoleTest {
 
     @Test
     void itNeedsNothingFromElsewhere() throws IOException {
-        String origin = host.uri("/").toString();
+        String origin = host.rest().uri("/").toString();
         Eventually.await(
                 "the page goes on asking",
                 () ->
@@ -265,7 +262,7 @@ class ConsoleTest {
                 () ->
                         !value("dialog[open] input[type=password]").equals("null")
                                 && value("dialog[open] input[type=password]").isEmpty());
-        browser.type(TestCluster.USER + TAB + password + ENTER);
+        browser.type(Account.OPERATOR.user() + TAB + password + ENTER);
     }
 
     private void press(String name) throws IOException {
@@ -279,10 +276,10 @@ class ConsoleTest {
     }
 
     /// What a member shows is what it saw last, so a change may take a moment.
-    private static void awaitConfiguration(TestMember member, Predicate<String> expected) {
+    private static void awaitConfiguration(Member member, Predicate<String> expected) {
         Eventually.await(
                 "the change arrived at " + member.name(),
-                () -> expected.test(cluster.get(member, "/config").body()));
+                () -> expected.test(member.rest().get("/config").body()));
     }
 
     private void awaitMessage(String part) throws IOException {

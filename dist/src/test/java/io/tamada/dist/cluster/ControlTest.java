@@ -3,7 +3,10 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
-import io.tamada.dist.cluster.TestCluster.Ran;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -22,12 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Every command of `tamadactl`, as an operator types it, against one real cluster. Each test
-/// leaves the cluster whole; the last one removes it from its store.
+/// Every command of `tamadactl` but `chaos`, as an operator types it, against one real cluster.
+/// Each test leaves the cluster demo; the last one removes it from its store.
 @Tag("integration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
@@ -36,63 +39,54 @@ class ControlTest {
     private static final int LAST = Integer.MAX_VALUE;
 
     @TempDir private static Path folder;
-    private static TestCluster cluster;
+    @RegisterExtension private static final Clusters CLUSTERS = new Clusters();
+    private static Cluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.start(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
+        cluster = CLUSTERS.in(folder).start();
     }
 
     /// Runs the program with a member's own configuration; the input is empty.
-    private static Ran run(String... arguments) throws Exception {
+    private static Software.Result run(String... arguments) throws Exception {
         return answering("", arguments);
     }
 
-    private static Ran answering(String input, String... arguments) throws Exception {
+    private static Software.Result answering(String input, String... arguments) throws Exception {
         return cluster.control(input, arguments);
     }
 
     /// What it printed; it has to end well.
     private static String output(String... arguments) throws Exception {
-        Ran ran = run(arguments);
+        Software.Result ran = run(arguments);
         assertThat(ran.code())
-                .as(
-                        "%s%n%s%n%s%s",
-                        String.join(" ", arguments), ran.out(), ran.err(), cluster.logs())
+                .as("%s%n%s%n%s", String.join(" ", arguments), ran.out(), ran.err())
                 .isZero();
         return ran.out();
     }
 
     /// Each test leaves the cluster well, but maybe not at once.
     @BeforeEach
-    void awaitWhole() {
-        cluster.awaitWhole();
+    void awaitHealthy() {
+        cluster.awaitHealthy();
     }
 
-    private static TestMember aReplica() {
-        TestMember primary = cluster.awaitPrimary();
-        return cluster.members().stream().filter(m -> m != primary).findFirst().orElseThrow();
+    private static Member aReplica() {
+        return cluster.standbys().getFirst();
     }
 
     @Test
     void whatIsThereIsShown() throws Exception {
         String leader = cluster.awaitPrimary().name();
         assertThat(output("list"))
-                .contains("+ Cluster: whole (")
+                .contains("+ Cluster: demo (")
                 .containsPattern(leader + " +\\| 127.0.0.1:\\d+ \\| Leader +\\| running")
                 .containsPattern("\\| Replica +\\| streaming");
         assertThat(output("list", "-f", "json")).contains("\"Role\": \"Leader\"").hasLineCount(1);
         assertThat(output("topology")).contains("| " + leader + " ").contains("| + pg");
         assertThat(output("dsn")).isEqualTo(address(cluster.member(leader)));
         assertThat(output("dsn", "-m", "pg2")).isEqualTo(address(cluster.member("pg2")));
-        assertThat(output("version", "whole")).contains("pg1: Patroni 4.").contains(" PostgreSQL ");
+        assertThat(output("version", "demo")).contains("pg1: Patroni 4.").contains(" PostgreSQL ");
         assertThat(output("history")).contains("| TL | ");
         assertThat(output("why", "--since", "1h")).contains(leader + ": ");
         Eventually.await(
@@ -114,7 +108,7 @@ class ControlTest {
                 });
     }
 
-    private static String address(TestMember member) {
+    private static String address(Member member) {
         return "host=127.0.0.1 port=%d%n".formatted(member.postgresPort());
     }
 
@@ -132,15 +126,15 @@ class ControlTest {
 
     @Test
     void aStatementRunsOnTheMemberThatWasAskedFor() throws Exception {
-        Ran ran =
+        Software.Result ran =
                 answering(
-                        TestCluster.PASSWORD + "\n",
+                        Account.APPLICATION.password() + "\n",
                         "query",
-                        "whole",
+                        "demo",
                         "-r",
                         "replica",
                         "-U",
-                        "postgres",
+                        Account.APPLICATION.user(),
                         "--password",
                         "-d",
                         "postgres",
@@ -161,13 +155,13 @@ class ControlTest {
                 Duration.ofSeconds(60),
                 () -> output("list").split("max_connections: 50->60", -1).length == 4);
         assertThat(run("doctor").out()).contains("settings wait for a restart: max_connections");
-        assertThat(output("restart", "whole", "--pending", "--force"))
+        assertThat(output("restart", "demo", "--pending", "--force"))
                 .contains("Success: restart on member " + leader);
-        cluster.awaitWhole();
-        for (TestMember member : cluster.members()) {
+        cluster.awaitHealthy();
+        for (Member member : cluster.members()) {
             assertThat(member.query("SHOW max_connections")).as(member.name()).isEqualTo("60");
         }
-        assertThat(output("reload", "whole", "--force")).contains(" member pg3");
+        assertThat(output("reload", "demo", "--force")).contains(" member pg3");
     }
 
     @Test
@@ -176,7 +170,7 @@ class ControlTest {
         assertThat(
                         output(
                                 "restart",
-                                "whole",
+                                "demo",
                                 replica,
                                 "--scheduled",
                                 "2050-01-01T03:00Z",
@@ -186,41 +180,41 @@ class ControlTest {
                 "the restart is published",
                 Duration.ofSeconds(30),
                 () -> output("list").contains("2050-01-01T03:00:00+00:00"));
-        assertThat(output("flush", "whole", replica, "restart", "--force"))
+        assertThat(output("flush", "demo", replica, "restart", "--force"))
                 .contains("Success: flush scheduled restart for member " + replica);
         assertThat(output("switchover", "--scheduled", "2050-01-01T03:00Z", "--force"))
                 .contains("Switchover scheduled");
         assertThat(output("list")).contains("Switchover scheduled at: 2050-01-01T03:00:00+00:00");
-        assertThat(output("flush", "whole", "switchover")).contains("Success: ");
+        assertThat(output("flush", "demo", "switchover")).contains("Success: ");
     }
 
     @Test
     void theRoleMovesAfterARehearsal() throws Exception {
-        TestMember first = cluster.awaitPrimary();
+        Member first = cluster.awaitPrimary();
         String next = aReplica().name();
         assertThat(output("switchover", "--dry-run", "--candidate", next))
                 .contains("ok       " + next + ": it streams")
                 .contains(first.name() + " would hand over to " + next);
         assertThat(cluster.awaitPrimary()).isSameAs(first);
-        Ran asked = answering("\n" + next + "\n\ny\n", "switchover");
+        Software.Result asked = answering("\n" + next + "\n\ny\n", "switchover");
         assertThat(asked.out()).contains("Successfully switched over to \"" + next + "\"");
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(output("switchover", "--max-gap", "10s", "--candidate", first.name(), "--force"))
                 .contains("Successfully switched over to \"" + first.name() + "\"");
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(output("failover", "--candidate", next, "--force"))
                 .contains("Successfully failed over to \"" + next + "\"");
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     @Test
     void theOldPrimaryGoesOnWhenTheNewOneLacksSomethingWithinTheBound() throws Exception {
-        TestMember first = cluster.awaitPrimary();
-        TestMember next = aReplica();
+        Member first = cluster.awaitPrimary();
+        Member next = aReplica();
         String receiver = next.query("SELECT pid FROM pg_stat_wal_receiver");
         signal("STOP", receiver);
         try {
-            Ran ran =
+            Software.Result ran =
                     run(
                             "--strict-exit",
                             "switchover",
@@ -237,7 +231,7 @@ class ControlTest {
             signal("CONT", receiver);
         }
         assertThat(cluster.awaitPrimary()).isSameAs(first);
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     private static void signal(String name, String process) throws Exception {
@@ -293,13 +287,13 @@ class ControlTest {
 
     @Test
     void inPauseServersThatWereStoppedByHandAreRestarted() throws Exception {
-        TestMember primary = cluster.awaitPrimary();
+        Member primary = cluster.awaitPrimary();
         output("pause", "--wait");
-        for (TestMember member : List.of(aReplica(), primary)) {
+        for (Member member : List.of(aReplica(), primary)) {
             Path running = member.data().resolve("postmaster.pid");
             signal("INT", Files.readAllLines(running).getFirst());
             Eventually.await("it is stopped", () -> !Files.exists(running));
-            assertThat(output("restart", "whole", member.name(), "--force"))
+            assertThat(output("restart", "demo", member.name(), "--force"))
                     .contains("Success: restart on member " + member.name());
         }
         assertThat(cluster.awaitPrimary()).isSameAs(primary);
@@ -309,41 +303,19 @@ class ControlTest {
     @Test
     void aReplicaIsCopiedAnew() throws Exception {
         String replica = aReplica().name();
-        assertThat(output("reinit", "whole", replica, "--force", "--wait"))
+        assertThat(output("reinit", "demo", replica, "--force", "--wait"))
                 .contains("Success: reinitialize for member " + replica)
                 .contains("Reinitialize is completed on: " + replica);
-        cluster.awaitWhole();
-    }
-
-    @Test
-    void chaosIsForTestClustersAlone() throws Exception {
-        assertThat(run("chaos", "whole", "--force").err()).contains("not marked as a test cluster");
-        output("edit-config", "-s", "chaos=allowed", "--force");
-        assertThat(output("chaos", "whole", "switchover", "kill-postmaster", "--force"))
-                .contains("| kill-postmaster | ")
-                .contains("ok       one primary: ")
-                .contains("ok       recovery: ");
-        output("edit-config", "-s", "chaos=null", "--force");
-    }
-
-    @Test
-    void chaosKillsAgentsThatSomebodyStartsAgain() throws Exception {
-        output("edit-config", "-s", "chaos=allowed", "--force");
-        cluster.members().forEach(member -> member.supervise(true));
-        assertThat(output("chaos", "whole", "kill-agent", "kill-member", "freeze-agent", "--force"))
-                .contains("ok       one primary: ")
-                .contains("ok       recovery: ");
-        cluster.members().forEach(member -> member.supervise(false));
-        output("edit-config", "-s", "chaos=null", "--force");
+        cluster.awaitHealthy();
     }
 
     @Test
     void aClusterBecomesAStandbyOfAnotherAndStandsOnItsOwnAgain() throws Exception {
         assertThat(output("demote-cluster", "--restore-command", "false", "--force"))
-                .contains("Cluster whole is demoted");
+                .contains("Cluster demo is demoted");
         assertThat(output("list")).contains("Standby Leader");
-        assertThat(output("promote-cluster", "--force")).contains("Cluster whole is promoted");
-        cluster.awaitWhole();
+        assertThat(output("promote-cluster", "--force")).contains("Cluster demo is promoted");
+        cluster.awaitHealthy();
     }
 
     @ParameterizedTest
@@ -351,22 +323,23 @@ class ControlTest {
             delimiter = '|',
             textBlock =
                     """
-                    switchover --force --candidate pg9        | Error: Member pg9 does not exist in cluster whole or is tagged as nofailover
+                    switchover --force --candidate pg9        | Error: Member pg9 does not exist in cluster demo or is tagged as nofailover
                     switchover --force --scheduled tomorrow   | Error: Unable to parse scheduled timestamp (tomorrow). It should be in an unambiguous format (e.g. ISO 8601)
-                    switchover --force --leader pg9           | Error: Member pg9 is not the leader of cluster whole
+                    switchover --force --leader pg9           | Error: Member pg9 is not the leader of cluster demo
                     switchover nobody --force                 | Error: This cluster has no leader
                     reinit whole pg9 --force                  | Error: No replica among provided members
                     remove-store-server 127.0.0.1:1 --force   | Error: 127.0.0.1:1 is not a server of the store; there are
                     """)
     void badInputIsOneLineAndChangesNothing(String arguments, String error) throws Exception {
-        Ran ran = run(arguments.strip().split(" "));
+        Software.Result ran = run(arguments.strip().split(" "));
         assertThat(ran.err()).startsWith(error).hasLineCount(1);
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
     void aScheduleInThePastIsRefused() throws Exception {
-        Ran ran = run("--strict-exit", "switchover", "--force", "--scheduled", "2001-01-01T03:00Z");
+        Software.Result ran =
+                run("--strict-exit", "switchover", "--force", "--scheduled", "2001-01-01T03:00Z");
         assertThat(ran.out()).contains("Switchover failed, details: 422, ");
         assertThat(ran.code()).isEqualTo(3);
     }
@@ -376,9 +349,9 @@ class ControlTest {
     void aClusterIsRemovedFromItsStore() throws Exception {
         output("pause", "--wait");
         String leader = cluster.awaitPrimary().name();
-        assertThat(answering("whole\nYes I am aware\nnobody\n", "remove", "whole").err())
+        assertThat(answering("demo\nYes I am aware\nnobody\n", "remove", "demo").err())
                 .isEqualTo("Error: You did not specify the current leader of the cluster\n");
-        Ran ran = answering("whole\nYes I am aware\n" + leader + "\n", "remove", "whole");
+        Software.Result ran = answering("demo\nYes I am aware\n" + leader + "\n", "remove", "demo");
         assertThat(ran.err()).isEmpty();
         assertThat(ran.code()).isZero();
     }

@@ -3,6 +3,10 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.File;
@@ -14,32 +18,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a cluster can't mend by itself, mended as docs/operations.md says.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class DisasterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir private Path folder;
-    @AutoClose private final Opened opened = new Opened();
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
     void twoOfThreeMachinesAreGoneForGood() throws Exception {
-        TestCluster cluster = opened.add(TestCluster.start(folder));
-        TestMember left = standby(cluster);
+        Cluster cluster = clusters.in(folder).start();
+        Member left = cluster.standbys().getFirst();
         cluster.configure(Map.of("maximum_lag_on_failover", 12345));
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         Eventually.await("the row is there", () -> count(left).equals("1"));
-        List<TestMember> lost = new ArrayList<>(cluster.members());
+        List<Member> lost = new ArrayList<>(cluster.members());
         lost.remove(left);
-        for (TestMember member : lost) {
+        for (Member member : lost) {
             member.killHost();
             Files.move(member.folder(), folder.resolve("lost-" + member.name()));
             Files.createDirectory(member.folder());
@@ -63,68 +68,56 @@ class DisasterTest {
         awaitConfiguration(cluster);
 
         left.edit("raft: {partner_addrs: %s}".formatted(votes));
-        for (TestMember member : lost) {
+        for (Member member : lost) {
             member.start();
             Eventually.await(
                     member.name() + " has a vote again",
                     PATIENCE,
                     () -> cluster.storeServers() == 2 + lost.indexOf(member));
         }
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(count(lost.getFirst())).isEqualTo("1");
     }
 
     @Test
     void theStoreLosesItsDataAndThenEverybodyDoes() throws Exception {
-        EtcdServer store = opened.add(EtcdServer.single(folder)).start().serving();
-        TestCluster cluster = opened.add(archiving(store));
-        cluster.started();
+        EtcdServer store = clusters.etcd(folder);
+        Cluster cluster = archiving(store);
+        cluster.start();
+        cluster.awaitHealthy();
         cluster.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         cluster.configure(Map.of("maximum_lag_on_failover", 12345));
-        try {
-            theStoreIsEmpty(cluster, store);
-            theStoreIsEmptyAndAllMachinesWereDown(cluster, store);
-            allDataIsLost(cluster);
-        } catch (AssertionError | Exception e) {
-            System.err.println(cluster.logs());
-            throw e;
-        }
+        theStoreIsEmpty(cluster, store);
+        theStoreIsEmptyAndAllMachinesWereDown(cluster, store);
+        allDataIsLost(cluster);
     }
 
     /// Two members, each with a configuration of pgBackRest for its machine.
-    private TestCluster archiving(EtcdServer store) throws IOException {
+    private Cluster archiving(EtcdServer store) throws IOException {
         Path program = Programs.unpacked("pgbackrest", "usr/bin/pgbackrest");
-        List<TestCluster.Store> reached = new ArrayList<>();
-        for (String name : List.of("pg1", "pg2")) {
-            reached.add(
-                    new TestCluster.Store(
-                            "etcd3: {host: '127.0.0.1:%d'}".formatted(store.port()),
-                            Map.of(
-                                    "PGBACKREST_CONFIG",
-                                    folder.resolve(name + ".conf").toString(),
-                                    "PATH",
-                                    program.getParent()
-                                            + File.pathSeparator
-                                            + System.getenv("PATH"))));
-        }
-        TestCluster cluster =
-                TestCluster.configured(
-                        folder,
-                        TestCluster.NAMES,
-                        reached,
-                        TestCluster.Servers.usual(
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(2)
+                        .dcs(Dcs.etcd(store.port()))
+                        .environment(
+                                "PATH",
+                                program.getParent() + File.pathSeparator + System.getenv("PATH"))
+                        .parameters(
                                 "archive_mode: on",
-                                "archive_command: 'pgbackrest --stanza=whole archive-push %p'"));
-        for (TestMember member : cluster.members()) {
+                                "archive_command: 'pgbackrest --stanza=demo archive-push %p'")
+                        .build();
+        for (Member member : cluster.members()) {
+            Path settings = folder.resolve(member.name() + ".conf");
+            member.environment().put("PGBACKREST_CONFIG", settings.toString());
             Files.writeString(
-                    folder.resolve(member.name() + ".conf"),
+                    settings,
                     """
                     [global]
                     repo1-path=%1$s/repository
                     lock-path=%2$s/locks
                     log-level-file=off
                     start-fast=y
-                    [whole]
+                    [demo]
                     pg1-path=%2$s/data
                     pg1-port=%3$d
                     pg1-socket-path=%2$s
@@ -135,7 +128,7 @@ class DisasterTest {
         return cluster;
     }
 
-    private void theStoreIsEmpty(TestCluster cluster, EtcdServer store) throws Exception {
+    private void theStoreIsEmpty(Cluster cluster, EtcdServer store) throws Exception {
         store.kill();
         loseDataOfStore();
         store.start().serving();
@@ -143,17 +136,17 @@ class DisasterTest {
     }
 
     /// The former primary comes first, and the store later than it can wait for.
-    private void theStoreIsEmptyAndAllMachinesWereDown(TestCluster cluster, EtcdServer store)
+    private void theStoreIsEmptyAndAllMachinesWereDown(Cluster cluster, EtcdServer store)
             throws Exception {
-        TestMember primary = cluster.awaitPrimary();
-        TestMember other = standby(cluster);
+        Member primary = cluster.awaitPrimary();
+        Member other = cluster.standbys().getFirst();
         store.kill();
         loseDataOfStore();
-        cluster.members().forEach(TestMember::killHost);
+        cluster.members().forEach(Member::killHost);
         primary.start();
         Eventually.await("it can be read", PATIENCE, () -> count(primary).equals("1"));
         store.start().serving();
-        Eventually.await("it leads", PATIENCE, () -> cluster.status(primary, "/primary") == 200);
+        Eventually.await("it leads", PATIENCE, () -> primary.isPrimary());
         other.start();
         isWholeAsBefore(cluster);
     }
@@ -162,31 +155,33 @@ class DisasterTest {
         new Shell(folder, Map.of()).run("rm", "-r", folder.resolve("etcd/data"));
     }
 
-    private static void isWholeAsBefore(TestCluster cluster) throws Exception {
-        cluster.awaitWhole();
+    private static void isWholeAsBefore(Cluster cluster) throws Exception {
+        cluster.awaitHealthy();
         awaitConfiguration(cluster);
         assertThat(count(cluster.awaitPrimary())).isEqualTo("1");
     }
 
-    private static void awaitConfiguration(TestCluster cluster) {
+    private static void awaitConfiguration(Cluster cluster) {
         Eventually.await(
                 "the dynamic configuration is back",
                 PATIENCE,
-                () -> cluster.get(cluster.awaitPrimary(), "/config").body().contains("12345"));
+                () -> cluster.awaitPrimary().rest().get("/config").body().contains("12345"));
     }
 
-    private void allDataIsLost(TestCluster cluster) throws Exception {
-        TestMember first = cluster.awaitPrimary();
-        TestMember other = standby(cluster);
+    private void allDataIsLost(Cluster cluster) throws Exception {
+        Member first = cluster.awaitPrimary();
+        Member other = cluster.standbys().getFirst();
         Shell backup =
                 new Shell(
                         folder,
                         Map.of(
                                 "PGBACKREST_CONFIG",
-                                folder.resolve(first.name() + ".conf").toString()));
+                                folder.resolve(first.name() + ".conf").toString(),
+                                "PGPASSWORD",
+                                Account.SUPERUSER.password()));
         Path program = Programs.unpacked("pgbackrest", "usr/bin/pgbackrest");
-        backup.run(program, "--stanza=whole", "stanza-create");
-        backup.run(program, "--stanza=whole", "backup");
+        backup.run(program, "--stanza=demo", "stanza-create");
+        backup.run(program, "--stanza=demo", "backup");
         first.query("INSERT INTO kept VALUES (2)");
         // pgBackRest knows to the second when a backup has ended.
         String time = first.query("SELECT clock_timestamp() FROM pg_sleep(1)");
@@ -202,16 +197,16 @@ class DisasterTest {
 
         Procedure restore = new Procedure("operations.md", "All data is lost");
         restore.run("systemctl stop tamada", other, first);
-        restore.answering("whole\nYes I am aware\n").run("tamadactl remove demo", first);
+        restore.answering("demo\nYes I am aware\n").run("tamadactl remove demo", first);
         restore.run("mv /var/lib/postgresql/tamada /var/lib/postgresql/tamada.old", first, other);
         first.edit(
                 new Procedure("integrations.md", "A new cluster from a backup")
                         .where("2026-01-31 12:00:00+00", time)
                         .settings(first));
         restore.run("systemctl start tamada", first);
-        Eventually.await("it leads", PATIENCE, () -> cluster.status(first, "/primary") == 200);
+        Eventually.await("it leads", PATIENCE, () -> first.isPrimary());
         other.start();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(count(first)).as("the rows of that time").isEqualTo("2");
         restore.run(
                 "tamadactl edit-config demo --replace"
@@ -221,12 +216,7 @@ class DisasterTest {
         awaitConfiguration(cluster);
     }
 
-    private static TestMember standby(TestCluster cluster) {
-        TestMember primary = cluster.awaitPrimary();
-        return cluster.members().stream().filter(m -> m != primary).findFirst().orElseThrow();
-    }
-
-    private static String count(TestMember member) throws Exception {
+    private static String count(Member member) throws Exception {
         return member.query("SELECT count(*) FROM kept");
     }
 }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
@@ -11,15 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A primary and its standby, which have run by themselves so far, become a cluster as
@@ -31,28 +34,22 @@ class ExistingServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
     private EtcdServer store;
-    private TestCluster cluster;
-    private TestMember primary;
-    private TestMember standby;
-    private TestMember newcomer;
+    private Cluster cluster;
+    private Member primary;
+    private Member standby;
+    private Member newcomer;
 
     @BeforeEach
     void startServers() throws Exception {
-        store = EtcdServer.single(folder);
-        TestCluster.Store section =
-                new TestCluster.Store(
-                        "etcd3: {host: '127.0.0.1:%d'}".formatted(store.port()), Map.of());
-        cluster =
-                TestCluster.configured(
-                        folder,
-                        TestCluster.NAMES,
-                        Collections.nCopies(3, section),
-                        TestCluster.Servers.usual());
+        store = clusters.closing(EtcdServer.single(folder));
+        // The documented takeover logs in as the superuser over TCP.
+        cluster = clusters.in(folder).dcs(Dcs.etcd(store.port())).superuserOverTcp().build();
         primary = cluster.members().get(0);
         standby = cluster.members().get(1);
         newcomer = cluster.members().get(2);
-        for (TestMember member : List.of(primary, standby)) {
+        for (Member member : List.of(primary, standby)) {
             // What the server is set to counts.
             member.edit("bootstrap: {initdb: null, dcs: {postgresql: null}}");
         }
@@ -70,7 +67,7 @@ class ExistingServerTest {
     }
 
     /// As a service of its own does.
-    private static void serve(TestMember member) throws Exception {
+    private static void serve(Member member) throws Exception {
         postgres(
                 member,
                 "pg_ctl",
@@ -81,7 +78,7 @@ class ExistingServerTest {
                 "--log=" + member.folder().resolve("server.log"));
     }
 
-    private static void postgres(TestMember member, String program, String... arguments)
+    private static void postgres(Member member, String program, String... arguments)
             throws Exception {
         List<Object> command = new ArrayList<>();
         command.add(Programs.postgres().resolve(program));
@@ -90,25 +87,25 @@ class ExistingServerTest {
         new Shell(member.folder(), Map.of()).run(command.toArray());
     }
 
-    @AfterEach
-    void stopAll() {
-        cluster.close();
-        store.close();
-    }
-
     @Test
     void serversBecomeMembersWithoutARestart() throws Exception {
         List<String> started = List.of(primary.startTime(), standby.startTime());
         Procedure takeOver = new Procedure("operations.md", "Take over an existing server");
+        for (Account account : Account.values()) {
+            String role = account.user() + (account == Account.REPLICATION ? " REPLICATION" : "");
+            takeOver.where(
+                    role + " PASSWORD 'change-me'",
+                    role + " PASSWORD '" + account.password() + "'");
+        }
         takeOver.statements(primary);
-        Map<TestMember, ConfigDocument> wanted =
+        Map<Member, ConfigDocument> wanted =
                 Map.of(primary, primary.settings(), standby, standby.settings());
         takeOver.run(
                 "tamada --generate-config /etc/tamada/node.yml"
                         + " --dsn 'host=127.0.0.1 user=postgres'",
                 primary,
                 standby);
-        for (Map.Entry<TestMember, ConfigDocument> completed : wanted.entrySet()) {
+        for (Map.Entry<Member, ConfigDocument> completed : wanted.entrySet()) {
             completed.getKey().edit(completed.getValue());
         }
         takeOver.run(
@@ -119,11 +116,10 @@ class ExistingServerTest {
         takeOver.run("systemctl enable --now tamada", primary);
         isLeftAloneUntilTheStoreAnswers();
         store.start().serving();
-        Eventually.await(
-                "it leads a cluster", PATIENCE, () -> cluster.status(primary, "/primary") == 200);
+        Eventually.await("it leads a cluster", PATIENCE, () -> primary.isPrimary());
         standby.start();
         newcomer.start();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(takeOver.run("tamadactl list", primary)).contains("| Leader ");
         takeOver.ends();
         assertThat(List.of(primary.startTime(), standby.startTime())).isEqualTo(started);
@@ -141,13 +137,13 @@ class ExistingServerTest {
                 });
 
         cluster.switchOver(primary, newcomer);
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     private void isLeftAloneUntilTheStoreAnswers() throws IOException {
         Eventually.await(
                 "the agent waits for the store",
-                () -> primary.said().contains("waiting for the store"));
+                () -> primary.log().contains("waiting for the store"));
         Eventually.holdsFor(
                 "the server accepts writes",
                 Duration.ofSeconds(5),

@@ -2,88 +2,95 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dist.AcknowledgedWrites;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
-import java.io.IOException;
+import io.tamada.testkit.Freezer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Synchronous replication, primary after primary killed: no row that a client was told of is lost.
+/// One primary after another is killed while replication is stalled. Synchronous replication loses
+/// no acknowledged commit; asynchronous replication does, which shows that the test can fail.
 @Tag("integration")
+@Timeout(600)
 class FailoversTest {
 
-    /// Twenty and more with `-Dfailovers=20`.
+    /// More with `-Dfailovers=20`.
     private static final int FAILOVERS = Integer.getInteger("failovers", 5);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
     @TempDir private Path folder;
-    private TestCluster cluster;
-
-    @BeforeEach
-    void start() throws IOException {
-        cluster = TestCluster.start(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    @Timeout(600)
     void acknowledgedRowsSurvive(String mode) throws Exception {
-        cluster.configure(Map.of("synchronous_mode", mode, "primary_start_timeout", 0));
-        awaitSynchronous();
-        List<Integer> ports = cluster.members().stream().map(TestMember::postgresPort).toList();
-        AcknowledgedWrites writes = new AcknowledgedWrites(ports, TestCluster.PASSWORD);
-        try (writes) {
-            int failovers = 0;
-            while (failovers < FAILOVERS) {
-                TestMember first = cluster.awaitPrimary();
-                int before = writes.count();
-                first.killServer();
-                Eventually.await(
-                        "writes go on after " + failovers + " failovers",
-                        PATIENCE,
-                        () -> writes.count() > before + 5);
-                // A source that is killed under a rewind leaves data that only a new copy mends,
-                // and
-                // a copy lacks the WAL that another member may still need.
-                cluster.awaitWhole();
-                awaitSynchronous();
-                // On a busy machine the others may answer too late to be asked for more.
-                failovers += cluster.awaitPrimary() == first ? 0 : 1;
-            }
-        }
-        cluster.awaitPrimary();
-        assertThat(writes.stored()).containsAll(writes.acknowledged());
+        assertThat(rowsLostInFailovers(mode, FAILOVERS)).isEmpty();
     }
 
-    /// From then on the primary may be lost.
-    private void awaitSynchronous() {
+    @Test
+    void asynchronousReplicationLosesTheRowsThatWereNotSent() throws Exception {
+        assertThat(rowsLostInFailovers("off", 1)).isNotEmpty();
+    }
+
+    private Set<Long> rowsLostInFailovers(String mode, int wanted) throws Exception {
+        Cluster cluster = clusters.in(folder).start();
+        cluster.configure(Map.of("synchronous_mode", mode, "primary_start_timeout", 0));
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (writes) {
+            int failovers = 0;
+            while (failovers < wanted) {
+                if (!mode.equals("off")) {
+                    cluster.awaitSynchronousStandby();
+                }
+                Member primary = cluster.awaitPrimary();
+                writes.awaitMore(1);
+                killAheadOfItsStandbys(primary, writes);
+                writes.awaitMore(6);
+                // Killing the source of a running rewind would force a new base backup, which
+                // lacks the WAL that another member may still need.
+                cluster.awaitHealthy();
+                // The killed primary recovers by itself when the others answer it too late.
+                failovers += cluster.awaitPrimary().equals(primary) ? 0 : 1;
+            }
+        }
+        return writes.lost();
+    }
+
+    /// Kills the server when it has commits that no standby has received.
+    private static void killAheadOfItsStandbys(Member primary, AcknowledgedWrites writes) {
+        List<ProcessHandle> senders = walSenders(primary);
+        senders.forEach(Freezer::freeze);
+        // The first of them may have been sent before the freeze.
+        int unsent = writes.count() + 2;
+        String waiting = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
         Eventually.await(
-                "a standby is synchronous",
-                PATIENCE,
+                "a commit waits for a standby, or is acknowledged without one",
+                () -> writes.count() >= unsent || !primary.query(waiting).equals("0"));
+        primary.killPostmaster();
+        senders.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static List<ProcessHandle> walSenders(Member primary) {
+        String sql =
+                "SELECT string_agg(pid::text, ' ') FROM pg_stat_replication"
+                        + " WHERE state = 'streaming' HAVING count(*) = 2";
+        return Eventually.value(
+                "both standbys stream from " + primary,
+                Eventually.LIMIT,
                 () ->
-                        cluster.primary().isPresent()
-                                && cluster.view().stream()
-                                        .anyMatch(m ->
-                                                m.at("role").text().endsWith("_standby")
-                                                        && m.at("state")
-                                                                .text()
-                                                                .equals("streaming")));
+                        Stream.of(primary.query(sql).split(" "))
+                                .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                                .toList());
     }
 }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Host;
+import io.tamada.harness.Member;
+import io.tamada.harness.Sql;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FreePorts;
 import java.io.IOException;
@@ -21,19 +26,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The configuration of docs/haproxy.md before a real cluster, and PgBouncer's before that: who
 /// connects to them goes on.
 @Tag("integration")
+@Tag("full")
 class HaProxyTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String DOCUMENT = "../docs/haproxy.md";
 
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
-    private TestCluster cluster;
+    private Cluster cluster;
     private Process proxy;
     private Process pool;
     private int primaryPort;
@@ -46,7 +54,7 @@ class HaProxyTest {
         assumeTrue(
                 Programs.find("haproxy").isPresent(), "HAProxy is not installed (Debian: haproxy)");
         Path pgbouncer = Programs.unpacked("pgbouncer", "bin/pgbouncer");
-        cluster = TestCluster.start(Files.createDirectory(folder.resolve("cluster")));
+        cluster = clusters.in(folder.resolve("cluster")).start();
         primaryPort = FreePorts.next();
         replicaPort = FreePorts.next();
         poolPort = FreePorts.next();
@@ -70,9 +78,6 @@ class HaProxyTest {
     void stop() throws InterruptedException {
         end(pool);
         end(proxy);
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     private static void end(@Nullable Process process) throws InterruptedException {
@@ -89,7 +94,10 @@ class HaProxyTest {
         Path users =
                 Files.writeString(
                         folder.resolve("userlist.txt"),
-                        "\"postgres\" \"" + TestCluster.PASSWORD + "\"\n");
+                        "\"%s\" \"%s\"\n"
+                                .formatted(
+                                        Account.APPLICATION.user(),
+                                        Account.APPLICATION.password()));
         String text =
                 Files.readString(Path.of("src/main/dist/integrations/pgbouncer/pgbouncer.ini"))
                         .replace("port=5000", "port=" + primaryPort)
@@ -106,7 +114,7 @@ class HaProxyTest {
                 text.replace("10.0.0.9:5000", "127.0.0.1:" + primaryPort)
                         .replace("10.0.0.9:5001", "127.0.0.1:" + replicaPort);
         for (int i = 0; i < cluster.members().size(); i++) {
-            TestMember member = cluster.members().get(i);
+            Member member = cluster.members().get(i);
             text =
                     text.replace(
                             "10.0.0." + (i + 1) + ":5432 check port 8008",
@@ -121,7 +129,7 @@ class HaProxyTest {
 
     @Test
     void clientsGoOnAfterASwitchoverAndAfterTheLossOfTheHost() throws IOException, SQLException {
-        TestMember first = cluster.awaitPrimary();
+        Member first = cluster.awaitPrimary();
         Eventually.await(
                 "a table is made through the proxy",
                 PATIENCE,
@@ -131,12 +139,12 @@ class HaProxyTest {
                 });
         awaitWriteAt(first);
 
-        assertThat(cluster.post(first, "/switchover", Map.of("leader", first.name())).statusCode())
+        assertThat(first.rest().post("/switchover", Map.of("leader", first.name())).statusCode())
                 .isEqualTo(200);
-        TestMember second = cluster.awaitPrimary();
+        Member second = cluster.awaitPrimary();
         assertThat(second).isNotSameAs(first);
         awaitWriteAt(second);
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         awaitAllRowsAtAReplicaOtherThan(second);
         readWhatWasWritten(second);
 
@@ -145,13 +153,13 @@ class HaProxyTest {
                 "another takes over",
                 PATIENCE,
                 () -> cluster.primary().filter(now -> now != second).isPresent());
-        TestMember third = cluster.awaitPrimary();
+        Member third = cluster.awaitPrimary();
         awaitWriteAt(third);
         awaitAllRowsAtAReplicaOtherThan(third);
     }
 
     /// A write through pool and proxy, acknowledged by this member.
-    private void awaitWriteAt(TestMember member) {
+    private void awaitWriteAt(Member member) {
         Eventually.await(
                 "a write reaches " + member.name(),
                 PATIENCE,
@@ -165,7 +173,7 @@ class HaProxyTest {
         rows++;
     }
 
-    private void awaitAllRowsAtAReplicaOtherThan(TestMember primary) {
+    private void awaitAllRowsAtAReplicaOtherThan(Member primary) {
         Eventually.await(
                 "a replica has " + rows + " rows",
                 PATIENCE,
@@ -178,19 +186,20 @@ class HaProxyTest {
     }
 
     /// As docs/replication.md says: a replica that has replayed the position shows the row.
-    private void readWhatWasWritten(TestMember primary) throws IOException, SQLException {
+    private void readWhatWasWritten(Member primary) throws IOException, SQLException {
         execute("INSERT INTO kept VALUES (" + rows + ")");
         rows++;
         String position =
-                cluster.get(primary, "/primary?fresh")
+                primary.rest()
+                        .get("/primary?fresh")
                         .headers()
                         .firstValue("Tamada-Lsn")
                         .orElseThrow();
-        for (TestMember member : cluster.members()) {
+        for (Member member : cluster.members()) {
             if (member != primary) {
                 Eventually.await(
                         member.name() + " has " + position,
-                        () -> cluster.status(member, "/replica?min_lsn=" + position) == 200);
+                        () -> member.rest().status("/replica?min_lsn=" + position) == 200);
                 assertThat(member.query("SELECT count(*) FROM kept"))
                         .isEqualTo(Integer.toString(rows));
             }
@@ -198,14 +207,14 @@ class HaProxyTest {
     }
 
     private void execute(String sql) throws SQLException {
-        try (Connection connection = TestMember.connect(poolPort);
+        try (Connection connection = Sql.connect(Host.LOOPBACK.at(poolPort), Sql.TIMEOUT);
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     private static int number(int port, String sql) throws SQLException {
-        try (Connection connection = TestMember.connect(port);
+        try (Connection connection = Sql.connect(Host.LOOPBACK.at(port), Sql.TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             row.next();

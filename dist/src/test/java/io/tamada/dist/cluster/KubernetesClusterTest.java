@@ -2,8 +2,12 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dist.AcknowledgedWrites;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.KubernetesServer;
 import io.tamada.testkit.Waiter;
@@ -14,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members with real PostgreSQL, whose pods are objects of a real API server, with just the
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// is lost, and in the end one member leads, all others stream, and clients are sent to the leader.
 @Tag("integration")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("full")
 class KubernetesClusterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -35,64 +40,50 @@ class KubernetesClusterTest {
     private static final Pattern ADDRESS = Pattern.compile("\"ip\":\"10\\.1\\.0\\.(\\d)\"");
 
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     private KubernetesServer server;
     private String role;
-    private TestCluster cluster;
+    private Cluster cluster;
 
     /// The API server takes its time on a busy machine.
     @BeforeEach
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void start() throws Exception {
-        server = KubernetesServer.in(Files.createDirectories(folder.resolve("kubernetes"))).start();
+        server =
+                clusters.closing(
+                                KubernetesServer.in(
+                                        Files.createDirectories(folder.resolve("kubernetes"))))
+                        .start();
         role = KubernetesServer.role(Files.readString(MANIFESTS));
         server.namespace(NAMESPACE, role);
         for (int i = 1; i <= 3; i++) {
             server.pod(
                     NAMESPACE,
                     "pg" + i,
-                    "{application: tamada, cluster-name: whole}",
+                    "{application: tamada, cluster-name: demo}",
                     "10.1.0." + i);
         }
         Path kubeconfig = server.kubeconfig(NAMESPACE);
+        // The general `namespace`, as images like Spilo set it.
+        Dcs dcs =
+                Dcs.external(
+                        "namespace: "
+                                + NAMESPACE
+                                + "\nkubernetes: {labels: {application: tamada}, use_endpoints: true}");
         cluster =
-                TestCluster.start(
-                        folder,
-                        new TestCluster.Store(
-                                // The general one, as images of Spilo's kind give it.
-                                "namespace: "
-                                        + NAMESPACE
-                                        + "\nkubernetes: {labels: {application: tamada}, use_endpoints: true}",
-                                Map.of("KUBECONFIG", kubeconfig.toString())));
+                clusters.in(folder)
+                        .dcs(dcs)
+                        .environment("KUBECONFIG", kubeconfig.toString())
+                        .start();
         cluster.configure(Map.of("synchronous_mode", true));
-    }
-
-    @AfterEach
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-        if (server != null) {
-            server.close();
-        }
+        cluster.awaitSynchronousStandby();
     }
 
     @Test
     void nothingIsLostWhateverHappensToKubernetes() throws Exception {
-        try {
-            play();
-        } catch (AssertionError | Exception e) {
-            System.err.println(cluster.logs());
-            throw e;
-        }
-    }
-
-    private void play() throws Exception {
         awaitRouted();
-        AcknowledgedWrites writes =
-                new AcknowledgedWrites(
-                        cluster.members().stream().map(TestMember::postgresPort).toList(),
-                        TestCluster.PASSWORD);
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
             aLostHostIsReplaced(writes);
             objectsDeletedByHandAreMadeAnew(writes);
@@ -101,35 +92,35 @@ class KubernetesClusterTest {
             aRightIsTakenAwayAndGivenBack(writes);
         }
         cluster.awaitPrimary();
-        assertThat(writes.stored()).containsAll(writes.acknowledged());
+        assertThat(writes.lost()).isEmpty();
     }
 
     private void aLostHostIsReplaced(AcknowledgedWrites writes) throws Exception {
-        TestMember lost = cluster.awaitPrimary();
+        Member lost = cluster.awaitPrimary();
         lost.killHost();
         Eventually.await(
                 "another one leads",
                 PATIENCE,
                 () -> cluster.primary().filter(now -> now != lost).isPresent());
-        awaitWrites(writes);
+        writes.awaitMore(6);
         lost.start();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         awaitRouted();
     }
 
     private void objectsDeletedByHandAreMadeAnew(AcknowledgedWrites writes) throws Exception {
-        TestMember leader = cluster.awaitPrimary();
-        String before = object("endpoints/whole-config");
-        for (String name : List.of("whole", "whole-config")) {
+        Member leader = cluster.awaitPrimary();
+        String before = object("endpoints/demo-config");
+        for (String name : List.of("demo", "demo-config")) {
             server.ask("DELETE", KubernetesServer.in(NAMESPACE, "endpoints/" + name), "");
         }
         awaitRouted();
         Eventually.await(
                 "the cluster's identity is there again",
                 PATIENCE,
-                () -> identity(object("endpoints/whole-config")).equals(identity(before)));
+                () -> identity(object("endpoints/demo-config")).equals(identity(before)));
         assertThat(cluster.awaitPrimary()).isSameAs(leader);
-        awaitWhole(writes);
+        awaitHealthy(writes);
     }
 
     private static String identity(String object) {
@@ -140,38 +131,39 @@ class KubernetesClusterTest {
     private void theServerStartsAgain(AcknowledgedWrites writes) throws Exception {
         server.kill();
         server.start();
-        awaitWhole(writes);
+        awaitHealthy(writes);
     }
 
-    /// Longer than any lease: the primary has to stop by itself.
+    /// Longer than any lease: the primary has to stop accepting writes by itself.
     private void theServerIsFrozenForAMinute(AcknowledgedWrites writes) throws Exception {
         server.freeze(true);
         SystemTime time = new SystemTime();
-        Waiter.sleeping(time).pause(time.nanos() + Duration.ofMinutes(1).toNanos());
+        long frozen = time.nanos();
+        // The last renewal came before the freeze, so the lease has expired by then.
+        long expired = frozen + Duration.ofSeconds(Timings.TESTS.ttl()).toNanos();
+        Waiter.sleeping(time).pause(frozen + Duration.ofMinutes(1).toNanos());
+        assertThat(writes.commits())
+                .as("commits that were sent after the lease expired, and acknowledged")
+                .noneMatch(commit -> commit.sentNanos() - expired > 0);
         assertThat(cluster.primary()).isEmpty();
         server.freeze(false);
-        awaitWhole(writes);
+        awaitHealthy(writes);
     }
 
     private void aRightIsTakenAwayAndGivenBack(AcknowledgedWrites writes) throws Exception {
-        TestMember leader = cluster.awaitPrimary();
+        Member leader = cluster.awaitPrimary();
         server.forbid(NAMESPACE);
         String rule = "needs the rule  - {apiGroups: [''], resources: [endpoints], verbs: [patch]}";
-        Eventually.await("the missing right is told", PATIENCE, () -> leader.said().contains(rule));
+        Eventually.await("the missing right is told", PATIENCE, () -> leader.log().contains(rule));
         server.allow(NAMESPACE, role);
-        awaitWhole(writes);
-        assertThat(leader.said().split(Pattern.quote(rule), -1)).hasSizeLessThanOrEqualTo(3);
+        awaitHealthy(writes);
+        assertThat(leader.log().split(Pattern.quote(rule), -1)).hasSizeLessThanOrEqualTo(3);
     }
 
-    private void awaitWhole(AcknowledgedWrites writes) throws Exception {
-        cluster.awaitWhole();
+    private void awaitHealthy(AcknowledgedWrites writes) throws Exception {
+        cluster.awaitHealthy();
         awaitRouted();
-        awaitWrites(writes);
-    }
-
-    private static void awaitWrites(AcknowledgedWrites writes) {
-        int before = writes.count();
-        Eventually.await("writes go on", PATIENCE, () -> writes.count() > before + 5);
+        writes.awaitMore(6);
     }
 
     /// The service's address is the leader's pod, and it alone bears the label.
@@ -181,10 +173,10 @@ class KubernetesClusterTest {
                 PATIENCE,
                 () -> {
                     String leader = cluster.primary().orElseThrow().name();
-                    var address = ADDRESS.matcher(object("endpoints/whole"));
+                    var address = ADDRESS.matcher(object("endpoints/demo"));
                     assertThat(address.find()).isTrue();
                     assertThat("pg" + address.group(1)).isEqualTo(leader);
-                    for (TestMember member : cluster.members()) {
+                    for (Member member : cluster.members()) {
                         assertThat(object("pods/" + member.name()))
                                 .contains(
                                         member.name().equals(leader)

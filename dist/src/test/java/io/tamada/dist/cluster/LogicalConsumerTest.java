@@ -2,24 +2,21 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dist.AcknowledgedWrites;
 import io.tamada.dist.Programs;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whoever reads changes through a permanent logical slot misses none when another member leads.
@@ -30,43 +27,34 @@ class LogicalConsumerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     /// Each test starts its own.
     @SuppressWarnings("NullAway.Init")
-    private TestCluster cluster;
-
-    @AfterEach
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
+    private Cluster cluster;
 
     @Test
     void theAgentsCarryTheSlot() throws Exception {
-        cluster = TestCluster.start(folder, TestCluster.Servers.usual("wal_level: logical"));
+        cluster = logical().start();
         missesNothing("NOT pg_is_in_recovery() OR confirmed_flush_lsn IS NOT NULL");
     }
 
     /// Since PostgreSQL 17 the servers can do it themselves.
     @Test
+    @Tag("full")
     void theServersCarryTheSlot() throws Exception {
-        String unpacked = System.getenv().getOrDefault("TAMADA_SERVERS", "/nowhere");
-        Path programs = Path.of(unpacked, "postgresql-17/usr/lib/postgresql/17/bin");
-        Assumptions.assumeTrue(
-                Files.isDirectory(programs),
-                "PostgreSQL 17 is not on this machine: dev/servers/install postgresql-17");
+        Path initdb = Programs.unpacked("postgresql-17", "usr/lib/postgresql/17/bin/initdb");
         cluster =
-                TestCluster.start(
-                        folder,
-                        new TestCluster.Servers(
-                                programs,
-                                List.of(
-                                        "wal_level: logical",
-                                        "sync_replication_slots: true",
-                                        "hot_standby_feedback: true")));
+                logical()
+                        .postgres(initdb.resolveSibling(""))
+                        .parameters("sync_replication_slots: true", "hot_standby_feedback: true")
+                        .start();
         // While a copy is not ready yet, it is a temporary one, and would end with the recovery.
         missesNothing("failover AND NOT temporary AND (synced OR NOT pg_is_in_recovery())");
+    }
+
+    private ClusterBuilder logical() {
+        return clusters.in(folder).parameters("wal_level: logical");
     }
 
     /// @param ready what is true of the slot on every member when the lead may move
@@ -81,26 +69,20 @@ class LogicalConsumerTest {
                                         "database", "postgres",
                                         "plugin", "test_decoding"))));
         awaitSlots(ready);
-        List<Integer> ports = cluster.members().stream().map(TestMember::postgresPort).toList();
-        try (SlotReader reader =
-                new SlotReader(Programs.postgres(), ports, TestCluster.PASSWORD, SLOT)) {
-            AcknowledgedWrites writes = new AcknowledgedWrites(ports, TestCluster.PASSWORD);
+        List<Integer> ports = cluster.members().stream().map(Member::postgresPort).toList();
+        try (SlotReader reader = new SlotReader(Programs.postgres(), ports, SLOT)) {
+            AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
             try (writes) {
-                TestMember first = cluster.awaitPrimary();
-                TestMember second =
-                        cluster.members().stream().filter(m -> m != first).findAny().orElseThrow();
-                for (TestMember to : List.of(second, first)) {
-                    int before = writes.count();
+                Member first = cluster.awaitPrimary();
+                Member second = cluster.membersExcept(first).getFirst();
+                for (Member to : List.of(second, first)) {
                     cluster.switchOver(cluster.awaitPrimary(), to);
-                    Eventually.await(
-                            "writes go on on " + to.name(),
-                            PATIENCE,
-                            () -> writes.count() > before + 20);
-                    cluster.awaitWhole();
+                    writes.awaitMore(21);
+                    cluster.awaitHealthy();
                     awaitSlots(ready);
                 }
             }
-            Set<String> acknowledged = writes.acknowledged();
+            Set<Long> acknowledged = writes.acknowledged();
             Eventually.await(
                     "every acknowledged row was read",
                     PATIENCE,
@@ -120,8 +102,8 @@ class LogicalConsumerTest {
                 "the slot is ready on every member",
                 PATIENCE,
                 () -> {
-                    for (TestMember member : cluster.members()) {
-                        if (!isOne(member, query) || !isProven(member)) {
+                    for (Member member : cluster.members()) {
+                        if (!member.query(query).equals("1") || !isProven(member)) {
                             return false;
                         }
                     }
@@ -130,21 +112,7 @@ class LogicalConsumerTest {
     }
 
     /// The agent knows that its copy of the slot would work.
-    private boolean isProven(TestMember member) throws IOException {
-        return JsonTree.of(cluster.get(member, "/patroni").body())
-                        .at("tamada", "unproven_slots")
-                        .value()
-                == null;
-    }
-
-    private static boolean isOne(TestMember member, String query) throws IOException {
-        try (Connection connection = TestMember.connect(member.postgresPort());
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getInt(1) == 1;
-        } catch (SQLException e) {
-            throw new IOException(e);
-        }
+    private boolean isProven(Member member) throws IOException {
+        return member.rest().json("/patroni").at("tamada", "unproven_slots").value() == null;
     }
 }

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// The servers of all stores at once stand still for a full minute (SIGSTOP), three times the ttl.
 @Tag("integration")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class LongSilenceTest {
 
     private static final TimeSource TIME = new SystemTime();

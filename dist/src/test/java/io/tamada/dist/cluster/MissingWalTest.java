@@ -2,6 +2,8 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -11,60 +13,61 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member was away while the primary threw WAL away that it needs.
 @Tag("integration")
 @Timeout(240)
+@Tag("full")
 class MissingWalTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
     void itSaysSoAndIsCopiedAnewAsSoonAsThatIsAllowed() throws Exception {
-        try (TestCluster cluster = TestCluster.start(folder)) {
-            cluster.configure(
-                    Map.of(
-                            "postgresql",
-                            Map.of(
-                                    "parameters",
-                                    Map.of(
-                                            "max_slot_wal_keep_size", "16MB",
-                                            "wal_keep_size", "16MB",
-                                            "min_wal_size", "32MB",
-                                            "max_wal_size", "32MB"))));
-            TestMember primary = cluster.awaitPrimary();
-            TestMember away =
-                    cluster.members().stream().filter(m -> m != primary).findFirst().orElseThrow();
-            Eventually.await(
-                    "the primary keeps no more than that",
-                    PATIENCE,
-                    () -> primary.query("SHOW max_slot_wal_keep_size").equals("16MB"));
-            away.terminate();
-            away.awaitEnd();
-            fillWal(primary);
+        Cluster cluster = clusters.in(folder).start();
+        cluster.configure(
+                Map.of(
+                        "postgresql",
+                        Map.of(
+                                "parameters",
+                                Map.of(
+                                        "max_slot_wal_keep_size", "16MB",
+                                        "wal_keep_size", "16MB",
+                                        "min_wal_size", "32MB",
+                                        "max_wal_size", "32MB"))));
+        Member primary = cluster.awaitPrimary();
+        Member away = cluster.membersExcept(primary).getFirst();
+        Eventually.await(
+                "the primary keeps no more than that",
+                PATIENCE,
+                () -> primary.query("SHOW max_slot_wal_keep_size").equals("16MB"));
+        away.stop();
+        fillWal(primary);
 
-            away.start();
+        away.start();
 
-            Eventually.await(
-                    "it says what is missing",
-                    PATIENCE,
-                    () ->
-                            JsonTree.of(cluster.get(away, "/patroni").body())
-                                    .at("tamada", "alarm")
-                                    .text()
-                                    .contains("is gone on " + primary.name()));
-            cluster.configure(
-                    Map.of("postgresql", Map.of("remove_data_directory_on_missing_wal", true)));
-            cluster.awaitWhole();
-            assertThat(away.said()).contains("reinitializing because WAL is missing");
-        }
+        Eventually.await(
+                "it says what is missing",
+                PATIENCE,
+                () ->
+                        away.rest()
+                                .json("/patroni")
+                                .at("tamada", "alarm")
+                                .text()
+                                .contains("is gone on " + primary.name()));
+        cluster.configure(
+                Map.of("postgresql", Map.of("remove_data_directory_on_missing_wal", true)));
+        cluster.awaitHealthy();
+        assertThat(away.log()).contains("reinitializing because WAL is missing");
     }
 
-    private static void fillWal(TestMember primary) throws Exception {
-        try (Connection connection = TestMember.connect(primary.postgresPort());
+    private static void fillWal(Member primary) throws Exception {
+        try (Connection connection = primary.connect("postgres");
                 Statement statement = connection.createStatement()) {
             for (int i = 0; i < 10; i++) {
                 statement.execute("CREATE TABLE public.t" + i + " (x int)");

@@ -3,6 +3,8 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -12,39 +14,36 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What people get wrong around PostgreSQL is told wherever they look, stops no server that runs,
 /// and needs nothing but being put right.
 @Tag("integration")
 @Timeout(240)
+@Tag("full")
 class MistakesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
-    private TestCluster cluster;
-    private TestMember primary;
-    private TestMember second;
-    private TestMember third;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+    private Cluster cluster;
+    private Member primary;
+    private Member second;
+    private Member third;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(folder);
+        cluster = clusters.in(folder).start();
         primary = cluster.awaitPrimary();
-        List<TestMember> others = cluster.members().stream().filter(m -> m != primary).toList();
+        List<Member> others = cluster.membersExcept(primary);
         second = others.getFirst();
         third = others.getLast();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     /// At the same time each member has another one.
@@ -69,7 +68,7 @@ class MistakesTest {
         Path version = third.data().resolve("PG_VERSION");
         String major = Files.readString(version);
         Files.writeString(version, "11\n");
-        third.killServer();
+        third.killPostmaster();
         areTold(
                 Map.of(
                         primary,
@@ -101,7 +100,7 @@ class MistakesTest {
         change(
                 second,
                 "postgresql: {pg_ctl_timeout: 1, callbacks: {on_reload: 'sh -c \"sleep 600\"'}, parameters: {work_mem: 5MB}}");
-        assertThat(cluster.post(third, "/reinitialize", Map.of()).statusCode()).isEqualTo(200);
+        assertThat(third.rest().post("/reinitialize", Map.of()).statusCode()).isEqualTo(200);
         areTold(
                 Map.of(
                         primary,
@@ -119,8 +118,7 @@ class MistakesTest {
     }
 
     private void dataThatSomebodyChangedAndNobodyCanRewind() throws Exception {
-        primary.terminate();
-        primary.awaitEndOfAgent();
+        primary.stop();
         cluster.awaitPrimary();
         new Shell(folder, Map.of())
                 .answering(
@@ -139,9 +137,9 @@ class MistakesTest {
         assertThat(primary.query("SELECT to_regclass('public.by_hand') IS NULL")).isEqualTo("t");
     }
 
-    private void change(TestMember member, String yaml) throws IOException {
+    private void change(Member member, String yaml) throws IOException {
         member.edit(yaml);
-        assertThat(cluster.post(member, "/reload", Map.of()).statusCode()).isEqualTo(202);
+        assertThat(member.rest().post("/reload", Map.of()).statusCode()).isEqualTo(202);
     }
 
     /// As a folder from which a package may take one.
@@ -156,26 +154,25 @@ class MistakesTest {
     }
 
     /// Its server goes on meanwhile.
-    private static void startAgentAgain(TestMember member, String yaml) throws IOException {
+    private static void startAgentAgain(Member member, String yaml) throws IOException {
         member.edit(yaml);
-        member.agent().destroyForcibly();
-        member.awaitEndOfAgent();
+        member.killAgent();
         member.start();
     }
 
-    private String alarm(TestMember member) throws IOException {
-        return JsonTree.of(cluster.get(member, "/patroni").body()).at("tamada", "alarm").text();
+    private String alarm(Member member) throws IOException {
+        return member.rest().json("/patroni").at("tamada", "alarm").text();
     }
 
     /// Over REST and by the operator's command in these words, and in the member's log.
-    private void areTold(Map<TestMember, List<String>> mistakes) {
+    private void areTold(Map<Member, List<String>> mistakes) {
         mistakes.forEach((member, words) ->
                 Eventually.await(
                         member.name() + " tells of " + words,
                         PATIENCE,
                         () -> {
                             String alarm = alarm(member);
-                            String log = member.said();
+                            String log = member.log();
                             return words.stream().allMatch(alarm::contains)
                                     && words.stream().anyMatch(log::contains);
                         }));
@@ -198,19 +195,19 @@ class MistakesTest {
                 });
     }
 
-    private void refusesToRestart(TestMember member, String why) throws IOException {
-        HttpResponse<String> answer = cluster.post(member, "/restart", Map.of());
+    private void refusesToRestart(Member member, String why) throws IOException {
+        HttpResponse<String> answer = member.rest().post("/restart", Map.of());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
         assertThat(answer.body()).contains(why);
     }
 
     private void allIsWell() {
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         Eventually.await(
                 "nobody complains any more",
                 PATIENCE,
                 () -> {
-                    for (TestMember member : cluster.members()) {
+                    for (Member member : cluster.members()) {
                         if (!alarm(member).equals("null")) {
                             return false;
                         }

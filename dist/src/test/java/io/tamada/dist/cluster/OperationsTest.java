@@ -3,6 +3,9 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,28 +22,30 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Everyday changes and upgrades, by the steps of docs/operations.md.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class OperationsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
-    private TestCluster cluster;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+    private Cluster cluster;
     private final List<Process> voters = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
-        cluster = TestCluster.start(Files.createDirectory(folder.resolve("cluster")));
+        cluster = clusters.in(folder.resolve("cluster")).start();
     }
 
     @AfterEach
     void stop() {
         voters.forEach(Process::destroyForcibly);
-        cluster.close();
     }
 
     /// What is done every week, then the upgrades, on one cluster.
@@ -57,24 +62,24 @@ class OperationsTest {
         postgresGetsAnotherMajorVersion(newer.resolveSibling(""));
     }
 
-    private TestMember node(int number) {
-        return cluster.member(TestCluster.NAMES + number);
+    private Member node(int number) {
+        return cluster.member(Cluster.NAME_PREFIX + number);
     }
 
     private void thePrimaryMoves() throws Exception {
         if (cluster.awaitPrimary() != node(2)) {
             cluster.switchOver(cluster.awaitPrimary(), node(2));
-            cluster.awaitWhole();
+            cluster.awaitHealthy();
         }
         Procedure moves = new Procedure("operations.md", "Move the primary");
         moves.answering("\n" + node(1).name() + "\n\ny\n")
                 .run("tamadactl switchover demo", node(3));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         moves.run("tamadactl switchover demo --leader node1 --candidate node2 --force", node(3));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         moves.answering("y\n").run("tamadactl failover demo --candidate node3", node(3));
         moves.ends();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(cluster.awaitPrimary()).isSameAs(node(3));
     }
 
@@ -90,8 +95,8 @@ class OperationsTest {
                                 .allMatch(member -> member.at("pending_restart").value() != null));
         change.answering("\ny\n\n").run("tamadactl restart demo --pending", node(1));
         change.ends();
-        cluster.awaitWhole();
-        for (TestMember member : cluster.members()) {
+        cluster.awaitHealthy();
+        for (Member member : cluster.members()) {
             assertThat(member.query("SHOW max_connections")).isEqualTo("300");
             assertThat(member.query("SHOW work_mem")).isEqualTo("64MB");
         }
@@ -101,7 +106,7 @@ class OperationsTest {
         Procedure copy = new Procedure("operations.md", "Copy a member's data anew");
         copy.answering("y\n").run("tamadactl reinit demo node2 --wait", node(1));
         copy.ends();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     private void aMemberLeavesAndJoins() throws Exception {
@@ -115,12 +120,12 @@ class OperationsTest {
         removal.ends();
         assertThat(cluster.storeServers()).isEqualTo(2);
         node(2).start();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(cluster.storeServers()).isEqualTo(3);
     }
 
     private void aMemberGetsAnotherName() throws Exception {
-        TestMember renamed = node(2);
+        Member renamed = node(2);
         Path kept = Files.createFile(renamed.data().resolve("not-copied-anew"));
         Procedure renaming =
                 new Procedure("operations.md", "Rename a member, or move it to another address");
@@ -128,12 +133,11 @@ class OperationsTest {
         renaming.run("sed -i 's/^name: node2$/name: node4/' /etc/tamada/node.yml", renamed);
         renaming.run("systemctl start tamada", renamed);
         renaming.ends();
-        awaitMembers(node(1).name(), node(3).name(), TestCluster.NAMES + 4);
+        awaitMembers(node(1).name(), node(3).name(), Cluster.NAME_PREFIX + 4);
         assertThat(kept).exists();
 
         // What follows knows it by its old name.
-        renamed.terminate();
-        renamed.awaitEndOfAgent();
+        renamed.stop();
         renamed.edit("name: " + renamed.name());
         renamed.start();
         awaitMembers(node(1).name(), renamed.name(), node(3).name());
@@ -148,7 +152,7 @@ class OperationsTest {
                                 .map(member -> member.at("name").text())
                                 .collect(Collectors.toSet())
                                 .equals(Set.of(names)));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     /// The installed one stays as it is, and counts as older.
@@ -156,12 +160,12 @@ class OperationsTest {
         List<String> before = cluster.startTimes();
         Procedure upgrade = new Procedure("operations.md", "Upgrade PostgreSQL, minor version");
         upgrade.run("tamadactl restart demo --role replica --pg-version 17.4 --force", node(1));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         upgrade.run("tamadactl switchover demo --force", node(1));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         upgrade.run("tamadactl restart demo --pg-version 17.4 --force", node(1));
         upgrade.ends();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(cluster.startTimes()).doesNotContainAnyElementsOf(before);
     }
 
@@ -171,26 +175,25 @@ class OperationsTest {
         upgrade.run("tamadactl pause demo --wait", node(1));
         upgrade.passOver("apt install ./tamada_NEWER_amd64.deb");
         upgrade.run("systemctl restart tamada", node(1), node(2), node(3));
-        for (TestMember member : cluster.members()) {
+        for (Member member : cluster.members()) {
             Eventually.await(
                     member.name() + " is back",
                     PATIENCE,
-                    () -> cluster.status(member, "/readiness") == 200);
+                    () -> member.rest().status("/readiness") == 200);
         }
         upgrade.run("tamadactl resume demo --wait", node(1));
         upgrade.ends();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         assertThat(cluster.startTimes()).isEqualTo(before);
     }
 
     private void postgresGetsAnotherMajorVersion(Path newer) throws Exception {
-        TestMember leader = cluster.awaitPrimary();
+        Member leader = cluster.awaitPrimary();
         leader.query("CREATE TABLE kept AS SELECT generate_series(1, 1000) n");
-        List<TestMember> others = new ArrayList<>(cluster.members());
+        List<Member> others = new ArrayList<>(cluster.members());
         others.remove(leader);
-        for (TestMember member : others) {
-            member.terminate();
-            member.awaitEndOfAgent();
+        for (Member member : others) {
+            member.stop();
             // The embedded store keeps its majority.
             voters.add(
                     new ProcessBuilder(
@@ -200,8 +203,7 @@ class OperationsTest {
                             .redirectOutput(folder.resolve(member.name() + ".voter").toFile())
                             .start());
         }
-        leader.terminate();
-        leader.awaitEndOfAgent();
+        leader.stop();
 
         Path old = leader.data().resolveSibling("old");
         Files.move(leader.data(), old);
@@ -214,6 +216,7 @@ class OperationsTest {
                 "-E",
                 "UTF8",
                 "--locale=C",
+                "--data-checksums",
                 leader.data());
         Files.writeString(old.resolve("pg_hba.conf"), "local all all trust\n");
         shell.run(
@@ -227,11 +230,11 @@ class OperationsTest {
         Files.copy(
                 old.resolve("patroni.dynamic.json"), leader.data().resolve("patroni.dynamic.json"));
 
-        TestCluster.Ran removed =
-                cluster.control("whole\nYes I am aware\n", "remove", TestCluster.SCOPE);
+        Software.Result removed =
+                cluster.control("demo\nYes I am aware\n", "remove", Cluster.SCOPE);
         assertThat(removed.code()).as("%s%s", removed.out(), removed.err()).isZero();
 
-        for (TestMember member : cluster.members()) {
+        for (Member member : cluster.members()) {
             member.edit("postgresql: {bin_dir: '%s'}".formatted(newer));
         }
         leader.start();
@@ -245,8 +248,8 @@ class OperationsTest {
             Files.move(others.get(i).data(), others.get(i).data().resolveSibling("old"));
             others.get(i).start();
         }
-        cluster.awaitWhole();
-        for (TestMember member : cluster.members()) {
+        cluster.awaitHealthy();
+        for (Member member : cluster.members()) {
             assertThat(member.query("SHOW server_version")).startsWith("17");
             assertThat(member.query("SHOW work_mem")).isEqualTo("64MB");
             assertThat(member.query("SELECT count(*) FROM kept")).isEqualTo("1000");

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Page;
 import io.tamada.dist.Programs;
+import io.tamada.harness.Account;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -60,10 +63,10 @@ final class Procedure {
     /// Runs the next command on these machines, one after the other.
     ///
     /// @return what it said on the last of them
-    String run(String command, TestMember... machines) throws IOException, InterruptedException {
+    String run(String command, Member... machines) throws IOException, InterruptedException {
         passOver(command);
         String said = "";
-        for (TestMember machine : machines) {
+        for (Member machine : machines) {
             Matcher service = SERVICE.matcher(command);
             if (service.matches()) {
                 serve(machine, service.group(1));
@@ -78,7 +81,7 @@ final class Procedure {
     }
 
     /// Tells a machine's PostgreSQL all that the page has for it there.
-    void statements(TestMember machine) throws IOException, InterruptedException {
+    void statements(Member machine) throws IOException, InterruptedException {
         shell(machine)
                 .answering(
                         here(page.statements(heading), machine), "psql", "-v", "ON_ERROR_STOP=1");
@@ -95,28 +98,27 @@ final class Procedure {
     }
 
     /// The settings that the page has there, for a machine.
-    String settings(TestMember machine) throws IOException {
+    String settings(Member machine) throws IOException {
         return here(page.settings(heading), machine);
     }
 
     /// Begins to run all its commands as one script, which goes on until it is ended.
-    Process script(TestMember machine) throws IOException {
+    Process script(Member machine) throws IOException {
         String all = String.join("\n", left);
         left.clear();
         return shell(machine).begin("bash", "-c", here(all, machine));
     }
 
-    private static void serve(TestMember machine, String order) throws IOException {
+    private static void serve(Member machine, String order) throws IOException {
         if (List.of("stop", "disable", "restart").contains(order)) {
-            machine.terminate();
-            machine.awaitEndOfAgent();
+            machine.stop();
         }
         if (List.of("start", "enable", "restart").contains(order)) {
             machine.start();
         }
     }
 
-    private static Shell shell(TestMember machine) throws IOException {
+    private static Shell shell(Member machine) throws IOException {
         return new Shell(
                 machine.folder(),
                 Map.of(
@@ -127,16 +129,16 @@ final class Procedure {
                                 Programs.postgres().toString(),
                                 System.getenv("PATH")),
                         "PGHOST",
-                        machine.postgresHost(),
+                        machine.folder().toString(),
                         "PGPORT",
                         Integer.toString(machine.postgresPort()),
                         "PGUSER",
                         "postgres",
                         "PGPASSWORD",
-                        TestCluster.PASSWORD));
+                        Account.SUPERUSER.password()));
     }
 
-    private String here(String text, TestMember machine) {
+    private String here(String text, Member machine) {
         String result = text;
         for (Map.Entry<String, String> meaning : meanings.entrySet()) {
             result = result.replace(meaning.getKey(), meaning.getValue());
@@ -145,9 +147,8 @@ final class Procedure {
                 .replace("/etc/tamada", machine.folder().toString())
                 .replace("/var/lib/tamada", machine.folder().toString())
                 .replace("/var/lib/postgresql/tamada", machine.data().toString())
-                .replace("change-me", TestCluster.PASSWORD)
-                .replaceAll("\\bdemo\\b", TestCluster.SCOPE)
-                .replaceAll("\\bnode(?=\\d)", TestCluster.NAMES);
+                .replace("change-me", Account.OPERATOR.password())
+                .replaceAll("\\bnode(?=\\d)", Cluster.NAME_PREFIX);
     }
 
     @Override

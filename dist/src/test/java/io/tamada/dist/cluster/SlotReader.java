@@ -1,5 +1,6 @@
 package io.tamada.dist.cluster;
 
+import io.tamada.harness.Account;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// whenever its connection ends.
 final class SlotReader implements AutoCloseable {
 
-    /// What `test_decoding` says of a row of [io.tamada.dist.AcknowledgedWrites].
+    /// What `test_decoding` says of a row of [io.tamada.harness.AcknowledgedWrites].
     private static final Pattern ROW =
-            Pattern.compile("table public\\.written: INSERT: id\\[text]:'([^']*)'");
+            Pattern.compile("table public\\.written: INSERT: id\\[bigint]:(\\d+)");
 
     private final ProcessBuilder program;
-    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    private final Set<Long> seen = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
     private volatile @Nullable Process running;
 
-    SlotReader(Path programs, List<Integer> ports, String password, String slot) {
+    SlotReader(Path programs, List<Integer> ports, String slot) {
         String hosts =
                 IntStream.range(0, ports.size())
                         .mapToObj(_ -> "127.0.0.1")
@@ -39,7 +40,9 @@ final class SlotReader implements AutoCloseable {
                         + hosts
                         + " port="
                         + ports.stream().map(String::valueOf).collect(Collectors.joining(","))
-                        + " user=postgres dbname=postgres connect_timeout=2 target_session_attrs=read-write";
+                        + " user="
+                        + Account.REPLICATION.user()
+                        + " dbname=postgres connect_timeout=2 target_session_attrs=read-write";
         program =
                 new ProcessBuilder(
                                 programs.resolve("pg_recvlogical").toString(),
@@ -51,7 +54,7 @@ final class SlotReader implements AutoCloseable {
                                 "--fsync-interval=1",
                                 "--file=-")
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
-        program.environment().put("PGPASSWORD", password);
+        program.environment().put("PGPASSWORD", Account.REPLICATION.password());
         thread = Thread.ofPlatform().name("slot-reader").start(this::run);
     }
 
@@ -73,7 +76,7 @@ final class SlotReader implements AutoCloseable {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     Matcher row = ROW.matcher(line);
                     if (row.find()) {
-                        seen.add(row.group(1));
+                        seen.add(Long.valueOf(row.group(1)));
                     }
                 }
             }
@@ -83,7 +86,7 @@ final class SlotReader implements AutoCloseable {
     }
 
     /// Every row that came so far.
-    Set<String> seen() {
+    Set<Long> seen() {
         return seen;
     }
 

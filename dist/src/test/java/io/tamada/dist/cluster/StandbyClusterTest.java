@@ -1,5 +1,8 @@
 package io.tamada.dist.cluster;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
@@ -9,14 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two places, each with a store and members of its own: the second follows the first, takes over
@@ -28,54 +30,44 @@ class StandbyClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir private Path folder;
-    @AutoClose private final Opened opened = new Opened();
+    @RegisterExtension private final Clusters clusters = new Clusters();
     private EtcdServer easternStore;
-    private TestCluster east;
-    private TestCluster west;
+    private Cluster east;
+    private Cluster west;
 
     @BeforeEach
     void configure() throws IOException {
-        easternStore = store("east");
+        easternStore = clusters.etcd(folder.resolve("east"));
         east = place("east", easternStore);
-        west = place("west", store("west"));
+        west = place("west", clusters.etcd(folder.resolve("west")));
     }
 
-    private EtcdServer store(String name) throws IOException {
-        return opened.add(EtcdServer.single(folder.resolve(name))).start().serving();
-    }
-
-    private TestCluster place(String name, EtcdServer store) throws IOException {
-        TestCluster.Store section =
-                new TestCluster.Store(
-                        "etcd3: {host: '127.0.0.1:%d'}".formatted(store.port()), Map.of());
-        return opened.add(
-                TestCluster.configured(
-                        folder.resolve(name),
-                        name,
-                        Collections.nCopies(2, section),
-                        TestCluster.Servers.usual().atOnePort()));
+    /// The documented clients log in as the superuser over TCP.
+    private Cluster place(String name, EtcdServer store) throws IOException {
+        return clusters.in(folder.resolve(name))
+                .names(name)
+                .membersOnOnePort(2)
+                .dcs(Dcs.etcd(store.port()))
+                .superuserOverTcp()
+                .build();
     }
 
     @Test
     void theSecondPlaceTakesOverAndGivesBack() throws Exception {
-        try {
-            theSecondFollowsTheFirst();
-            theFirstIsLost();
-            theFirstIsBackAndFollows();
-            bothChangeTheirRoles();
-        } catch (AssertionError | Exception e) {
-            System.err.println(east.logs() + "\n" + west.logs());
-            throw e;
-        }
+        theSecondFollowsTheFirst();
+        theFirstIsLost();
+        theFirstIsBackAndFollows();
+        bothChangeTheirRoles();
     }
 
     private void theSecondFollowsTheFirst() throws Exception {
-        east.started();
+        east.start();
+        east.awaitHealthy();
         Procedure second = procedure("A second place: a standby cluster", east);
         second.run(
                 "tamadactl edit-config east -s slots.elsewhere.type=physical --force", one(east));
         second.ends();
-        for (TestMember member : west.members()) {
+        for (Member member : west.members()) {
             member.edit("bootstrap:\n  dcs:\n" + second.settings(member).indent(4));
             member.start();
         }
@@ -102,14 +94,14 @@ class StandbyClusterTest {
             Procedure promotion = procedure("The first place is lost", east);
             promotion.run("tamadactl promote-cluster west --force", one(west));
             promotion.ends();
-            west.awaitWhole();
+            west.awaitHealthy();
             // It was only cut off, and what it writes now will be undone.
             east.awaitPrimary().query("INSERT INTO kept VALUES (0)");
         } finally {
             client.destroy();
         }
         easternStore.kill();
-        east.members().forEach(TestMember::killHost);
+        east.members().forEach(Member::killHost);
         west.awaitPrimary().query("INSERT INTO kept VALUES (2)");
         awaitRows(west, "1 2");
     }
@@ -121,7 +113,7 @@ class StandbyClusterTest {
                 "tamadactl edit-config east -s standby_cluster.host=10.1.0.1,10.1.0.2,10.1.0.3"
                         + " -s standby_cluster.port=5432 --force",
                 one(east));
-        back.run("systemctl start tamada", east.members().toArray(TestMember[]::new));
+        back.run("systemctl start tamada", east.members().toArray(Member[]::new));
         back.ends();
         awaitFollowing(east);
         awaitRows(east, "1 2");
@@ -134,7 +126,7 @@ class StandbyClusterTest {
                 one(west));
         change.run("tamadactl promote-cluster east --force", one(east));
         change.ends();
-        east.awaitWhole();
+        east.awaitHealthy();
         east.awaitPrimary().query("INSERT INTO kept VALUES (3)");
         awaitFollowing(west);
         awaitRows(east, "1 2 3");
@@ -142,34 +134,34 @@ class StandbyClusterTest {
     }
 
     /// @param followed the place that the other one is told to follow, if any is
-    private Procedure procedure(String heading, TestCluster followed) throws IOException {
+    private Procedure procedure(String heading, Cluster followed) throws IOException {
         return new Procedure("operations.md", heading)
                 .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                 .where("10.1.0.1,10.1.0.2,10.1.0.3", hosts(west))
                 .where("5432", one(followed).postgresPort())
-                .where(" east ", " " + TestCluster.SCOPE + " ")
-                .where(" west ", " " + TestCluster.SCOPE + " ");
+                .where(" east ", " " + Cluster.SCOPE + " ")
+                .where(" west ", " " + Cluster.SCOPE + " ");
     }
 
-    private static String hosts(TestCluster cluster) {
+    private static String hosts(Cluster cluster) {
         return cluster.members().stream()
-                .map(TestMember::postgresHost)
+                .map(member -> member.host().address())
                 .collect(Collectors.joining(","));
     }
 
-    private static TestMember one(TestCluster cluster) {
+    private static Member one(Cluster cluster) {
         return cluster.members().getFirst();
     }
 
     /// One streams from the other place, the other one from it.
-    private static void awaitFollowing(TestCluster cluster) {
+    private static void awaitFollowing(Cluster cluster) {
         Eventually.await(
                 "one member leads the standby cluster, and the other follows it",
                 PATIENCE,
                 () -> {
                     List<Integer> leads = new ArrayList<>();
-                    for (TestMember member : cluster.members()) {
-                        leads.add(cluster.status(member, "/standby-leader"));
+                    for (Member member : cluster.members()) {
+                        leads.add(member.rest().status("/standby-leader"));
                         String receiver = member.query("SELECT status FROM pg_stat_wal_receiver");
                         if (!receiver.equals("streaming")) {
                             return false;
@@ -179,8 +171,8 @@ class StandbyClusterTest {
                 });
     }
 
-    private static void awaitRows(TestCluster cluster, String rows) {
-        for (TestMember member : cluster.members()) {
+    private static void awaitRows(Cluster cluster, String rows) {
+        for (Member member : cluster.members()) {
             Eventually.await(
                     member.name() + " has these rows and no others",
                     PATIENCE,
@@ -190,7 +182,7 @@ class StandbyClusterTest {
         }
     }
 
-    private static void awaitHeartbeat(TestCluster cluster) throws SQLException {
+    private static void awaitHeartbeat(Cluster cluster) throws SQLException {
         Eventually.await(
                 "what a client writes arrives",
                 PATIENCE,

@@ -2,17 +2,19 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Member;
+import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A member whose machine has a watchdog, and no lease guard: the agent's calls are those that the
@@ -24,32 +26,32 @@ class WatchdogTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /// The default lease: the watchdog then tolerates a stall of 25 s.
+    private static final Timings TIMINGS = new Timings(30, 1, 10);
+
     @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
     void itIsArmedForALeaderStoppedForAStandbyAndResetsAMachineWhoseAgentIsFrozen()
             throws Exception {
         Path machine = compiledMachine();
-        try (TestCluster cluster = TestCluster.start(folder)) {
-            TestMember first = cluster.awaitPrimary();
-            TestMember watched = watchedStandby(cluster, machine);
-            assertThat(told(watched)).isEmpty();
+        Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
+        Member first = cluster.awaitPrimary();
+        Member watched = watchedStandby(cluster, machine);
+        assertThat(told(watched)).isEmpty();
 
-            cluster.switchOver(first, watched);
-            assertThat(told(watched)).startsWith("5 s");
-            cluster.awaitWhole();
-            cluster.switchOver(watched, first);
-            Eventually.await("it is stopped", PATIENCE, () -> told(watched).contains("stopped"));
-            cluster.awaitWhole();
+        cluster.switchOver(first, watched);
+        assertThat(told(watched)).startsWith("25 s");
+        cluster.awaitHealthy();
+        cluster.switchOver(watched, first);
+        Eventually.await("it is stopped", PATIENCE, () -> told(watched).contains("stopped"));
+        cluster.awaitHealthy();
 
-            cluster.switchOver(first, watched);
-            Freezer.freeze(watched.agent());
-            Eventually.await(
-                    "another leads",
-                    PATIENCE,
-                    () -> cluster.primary().filter(p -> p != watched).isPresent());
-            assertThat(told(watched)).as("before that").endsWith("reset");
-        }
+        cluster.switchOver(first, watched);
+        Freezer.freeze(wrappedAgent(watched));
+        cluster.awaitPrimaryAmong(cluster.membersExcept(watched));
+        assertThat(told(watched)).as("before that").endsWith("reset");
     }
 
     /// The time of the device is shorter than that of the lease, which runs on when the store is
@@ -57,29 +59,26 @@ class WatchdogTest {
     @Test
     void aPrimaryThatStopsForWantOfTheStoreIsNotReset() throws Exception {
         Path machine = compiledMachine();
-        try (TestCluster cluster = TestCluster.start(folder)) {
-            TestMember first = cluster.awaitPrimary();
-            TestMember watched = watchedStandby(cluster, machine);
-            cluster.switchOver(first, watched);
-            cluster.awaitWhole();
-            List<TestMember> others = cluster.members().stream().filter(m -> m != watched).toList();
-            others.forEach(m -> Freezer.freeze(m.agent()));
-            Eventually.await(
-                    "an end", PATIENCE, () -> !told(watched).getLast().matches("[0-9]+ s"));
-            assertThat(told(watched)).last().isEqualTo("stopped");
-            others.forEach(m -> Freezer.thaw(m.agent()));
-            cluster.awaitWhole();
-        }
+        Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
+        Member first = cluster.awaitPrimary();
+        Member watched = watchedStandby(cluster, machine);
+        cluster.switchOver(first, watched);
+        cluster.awaitHealthy();
+        List<Member> others = cluster.membersExcept(watched);
+        others.forEach(m -> Freezer.freeze(m.agent().orElseThrow()));
+        Eventually.await("an end", PATIENCE, () -> !told(watched).getLast().matches("[0-9]+ s"));
+        assertThat(told(watched)).last().isEqualTo("stopped");
+        others.forEach(m -> Freezer.thaw(m.agent().orElseThrow()));
+        cluster.awaitHealthy();
     }
 
     /// A standby whose machine has a watchdog.
-    private TestMember watchedStandby(TestCluster cluster, Path machine) throws Exception {
-        TestMember first = cluster.awaitPrimary();
-        TestMember watched =
-                cluster.members().stream().filter(m -> m != first).findFirst().orElseThrow();
+    private Member watchedStandby(Cluster cluster, Path machine) throws Exception {
+        Member first = cluster.awaitPrimary();
+        Member watched = cluster.membersExcept(first).getFirst();
         moveOnto(watched, machine);
-        Eventually.await("it is back", PATIENCE, () -> cluster.status(watched, "/replica") == 200);
-        cluster.awaitWhole();
+        Eventually.await("it is back", PATIENCE, () -> watched.rest().status("/replica") == 200);
+        cluster.awaitHealthy();
         return watched;
     }
 
@@ -94,21 +93,27 @@ class WatchdogTest {
     }
 
     /// Stops the member and starts it on a machine with a watchdog, which it requires.
-    private void moveOnto(TestMember member, Path machine) throws IOException {
+    private void moveOnto(Member member, Path machine) throws IOException {
         Path device = folder.resolve("watchdog");
-        Files.writeString(
-                member.configuration(),
-                "watchdog: {mode: required, device: %s, safety_margin: 5}\nlease_guard: off\n"
-                        .formatted(device),
-                StandardOpenOption.APPEND);
-        member.terminate();
-        member.awaitEnd();
-        member.startBelow(List.of(machine.toString(), device.toString()));
+        member.edit(
+                "watchdog: {mode: required, device: %s, safety_margin: 5}\nlease_guard: off"
+                        .formatted(device));
+        member.stop();
+        member.startBelow(machine.toString(), device.toString());
+    }
+
+    private static ProcessHandle wrappedAgent(Member member) {
+        return member.agent()
+                .orElseThrow()
+                .children()
+                .filter(child -> child.info().command().orElse("").endsWith("/java"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /// What the machine has said of its watchdog.
-    private static List<String> told(TestMember member) throws IOException {
-        return member.said()
+    private static List<String> told(Member member) throws IOException {
+        return member.log()
                 .lines()
                 .filter(line -> line.startsWith("watchdog: "))
                 .map(line -> line.substring("watchdog: ".length()))
