@@ -1,4 +1,9 @@
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.classfile.Annotation;
+import java.lang.classfile.AnnotationValue;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,8 +19,9 @@ import org.w3c.dom.NodeList;
 
 /// Sums up Surefire's reports of all modules: counts, and every failed or skipped test by name and reason.
 ///
-/// Run as a source file: `java dev/TestReport.java DIRECTORY [--all]`. Exits with 1 when a test failed, none ran, or a test class
-/// has no report, because its JVM ended before; with `--all` also in modules without any report. What failed, and why tests were
+/// Run as a source file: `java dev/TestReport.java DIRECTORY [--all] [--full]`. Exits with 1 when a test failed, none ran, or a test class
+/// has no report, because its JVM ended before; with `--all` also in modules without any report, with `--full` also classes
+/// tagged `full`. What failed, and why tests were
 /// skipped, goes into `target/failed.txt` and `target/skipped.txt` below the directory, which are empty when there is nothing to tell.
 class TestReport {
     private static final int REASON_MAX = 400;
@@ -33,7 +39,7 @@ class TestReport {
         for (Path file : reports(top)) {
             report.read(file);
         }
-        report.findUnreported(top, List.of(arguments).contains("--all"));
+        report.findUnreported(top, List.of(arguments).contains("--all"), List.of(arguments).contains("--full"));
         report.print();
         Path target = Files.createDirectories(top.resolve("target"));
         Files.write(target.resolve("failed.txt"), report.failed.stream().map(test -> "  " + test).toList());
@@ -61,17 +67,40 @@ class TestReport {
     }
 
     /// Counts each test class without a report as failed.
-    private void findUnreported(Path top, boolean all) throws IOException {
+    private void findUnreported(Path top, boolean all, boolean full) throws IOException {
         try (var modules = Files.newDirectoryStream(top, module -> Files.isDirectory(module.resolve("target/test-classes")))) {
             for (Path module : modules) {
                 Path reports = module.resolve("target/surefire-reports");
                 if (all || Files.isDirectory(reports)) {
                     testClasses(module.resolve("target/test-classes")).stream()
+                            .filter(name -> full || !isTaggedFull(module, name))
                             .filter(name -> !Files.exists(reports.resolve("TEST-" + name + ".xml")))
                             .forEach(name -> failed.add(name + ": did not run to its end"));
                 }
             }
         }
+    }
+
+    private static boolean isTaggedFull(Path module, String className) {
+        try {
+            Path file = module.resolve("target/test-classes/" + className.replace('.', '/') + ".class");
+            return ClassFile.of().parse(file).findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
+                    .flatMap(attribute -> attribute.annotations().stream())
+                    .anyMatch(TestReport::isFullTag);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// The compiler wraps several tags in one `@Tags`.
+    private static boolean isFullTag(Annotation annotation) {
+        return annotation.className().stringValue().startsWith("Lorg/junit/jupiter/api/Tag")
+                && switch (annotation.elements().getFirst().value()) {
+                    case AnnotationValue.OfString tag -> tag.stringValue().equals("full");
+                    case AnnotationValue.OfArray tags ->
+                        tags.values().stream().anyMatch(tag -> isFullTag(((AnnotationValue.OfAnnotation) tag).annotation()));
+                    default -> false;
+                };
     }
 
     private static List<String> testClasses(Path folder) throws IOException {

@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.tamada.pg</module.name>
+    <!-- Much of the build waits for this module. -->
+    <tests.forks>2</tests.forks>
     <!-- Where there is no C compiler: the agent then warns that it has no lease guard. -->
     <lease-guard.skip>false</lease-guard.skip>
   </properties>

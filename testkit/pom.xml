@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.tamada.testkit</module.name>
+    <!-- Much of the build waits for this module. -->
+    <tests.forks>2</tests.forks>
   </properties>
 
   <dependencies>

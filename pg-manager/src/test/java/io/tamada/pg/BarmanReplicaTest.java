@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// A replica out of a backup that Barman made.
 @Tag("integration")
+@Tag("full")
 class BarmanReplicaTest extends ServerFixture {
 
     private Path program;

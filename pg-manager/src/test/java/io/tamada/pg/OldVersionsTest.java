@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Before PostgreSQL 12 a standby has its settings in `recovery.conf`, which it reads at its start
 /// alone; before 10 much had other names.
 @Tag("integration")
+@Tag("full")
 class OldVersionsTest extends ServerFixture {
 
     private TestServer server(String name, String version) {

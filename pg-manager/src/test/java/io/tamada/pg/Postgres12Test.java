@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What depends on the version, on PostgreSQL 12.
+@Tag("full")
 class Postgres12Test extends RealPostgresTest {
 
     @Override

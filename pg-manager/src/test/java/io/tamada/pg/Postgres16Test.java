@@ -1,8 +1,10 @@
 package io.tamada.pg;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 16.
+@Tag("full")
 class Postgres16Test extends RealPostgresTest {
 
     @Override

@@ -1,8 +1,10 @@
 package io.tamada.pg;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 17.
+@Tag("full")
 class Postgres17Test extends RealPostgresTest {
 
     @Override

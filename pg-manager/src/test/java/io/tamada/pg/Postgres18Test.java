@@ -1,8 +1,10 @@
 package io.tamada.pg;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 18.
+@Tag("full")
 class Postgres18Test extends RealPostgresTest {
 
     @Override

@@ -3,8 +3,10 @@ package io.tamada.pg;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 9.6, whose base backup always syncs.
+@Tag("full")
 class Postgres96Test extends RealPostgresTest {
 
     @Override

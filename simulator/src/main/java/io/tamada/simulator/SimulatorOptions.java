@@ -47,7 +47,7 @@ record SimulatorOptions(
               --each H          simulated hours per seed (default: 1, with a quick lease 0.4)
               --until-failure   stop at the first broken promise
               --jobs N          simulations at the same time (default: the number of processors)
-              --check           2000 cluster-hours with the seeds from 1: what ./check runs
+              --check           the seeds from 1, for 2000 cluster-hours unless --hours follows
               --mutants         run the broken policies and tell which are caught
               --mutant NAME     run this broken policy instead of the production one
             """;

@@ -161,6 +161,7 @@ public final class Certificates {
     private void keytool(String name, String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of("-genkeypair", "-alias", name, "-dname", "CN=" + name));
         command.addAll(List.of(options));
         command.addAll(List.of("-validity", "10", "-storetype", "PKCS12"));
