@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
 @Tag("integration")
+@Tag("full")
 class ConsoleTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two programs, each with the distribution's configuration: the machine has the cluster's address
 /// while its member leads.
 @Tag("integration")
+@Tag("full")
 class VirtualAddressTest {
 
     /// A network, and processes, that end with the script. Its root is nobody elsewhere.
