@@ -160,7 +160,8 @@ class ServerCareTest extends ServerFixture {
                 server("two", Map.of("recovery_conf", Map.of("recovery_min_apply_delay", "1h")));
         one.bootstrap(two);
         one.sql("CREATE TABLE public.t ()");
-        Lsn written = one.primary().position();
+        // The end of a record, which replay can reach: the flush position may lie inside one.
+        Lsn written = Lsn.parse(one.sql("SELECT pg_switch_wal()"));
         two.await("the WAL", s -> s instanceof Standby b && !b.position().isBefore(written));
         two.succeed(FAST);
         two.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
