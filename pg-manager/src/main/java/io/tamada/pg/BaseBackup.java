@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A copy of a running server by `pg_basebackup`.
@@ -43,9 +42,6 @@ final class BaseBackup {
                     "port",
                     "username",
                     "password");
-    private static final String TABLESPACES =
-            "SELECT string_agg(pg_tablespace_location(oid), chr(10)) FROM pg_tablespace"
-                    + " WHERE pg_tablespace_location(oid) <> ''";
 
     private static final Pattern PROGRESS = Pattern.compile("\\s*(\\d+)/(\\d+) kB \\((\\d+)%\\).*");
 
@@ -53,55 +49,66 @@ final class BaseBackup {
     ///
     /// @return null when it worked, else why not: the data is as it was, or the directory is empty
     @Nullable String run(
-            Site site, ServerAddress source, ProgramOptions options, TaskProgress progress)
+            Site site,
+            ServerAddress source,
+            ProgramOptions options,
+            DataReplacement replacement,
+            TaskProgress progress)
             throws IOException, InterruptedException {
-        String refusal = refusal(site, source, options);
+        String refusal = refusal(site, source, options, replacement.intent());
         if (refusal != null) {
             return refusal;
         }
         try {
-            return copy(site, source, options, progress);
+            return copy(site, source, options, replacement, progress);
         } catch (InterruptedException e) {
-            site.data.clear("the base backup was cancelled half-way");
+            replacement.abandon("the base backup was cancelled half-way");
             throw e;
         }
     }
 
     private static @Nullable String copy(
-            Site site, ServerAddress source, ProgramOptions options, TaskProgress progress)
+            Site site,
+            ServerAddress source,
+            ProgramOptions options,
+            DataReplacement replacement,
+            TaskProgress progress)
             throws IOException, InterruptedException {
         String problem = "";
-        List<Path> outside = tablespaces(site, source, options);
+        BackupLayout layout = BackupLayout.of(site, source, options, replacement.intent());
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
                 Thread.sleep(PAUSE);
             }
-            site.data.clear("a base backup of " + source.urlForm() + " replaces it");
-            site.data.expect(outside);
-            CommandResult result = attempt(site, source, options, progress);
+            replacement.start(
+                    layout.walDirectories(),
+                    layout.tablespaces(),
+                    "a base backup of " + source.urlForm() + " replaces it");
+            CommandResult result = attempt(site, source, options, layout, progress);
             if (result.succeeded()) {
-                site.data.expect(List.of());
+
                 return null;
             }
             problem = result.problem("base backup of " + source.urlForm());
             LOG.log(System.Logger.Level.WARNING, problem);
         }
-        site.data.clear("the base backup did not finish");
+        replacement.abandon("the base backup did not finish");
         return problem;
     }
 
     /// Asks for a base backup while the old data is still there.
     ///
     /// @return null when it can begin, or there is nothing to lose; else why not
-    @Nullable String refusal(Site site, ServerAddress source, ProgramOptions options)
+    @Nullable String refusal(Site site, ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
         String missing = site.binaries.missing("pg_basebackup");
         if (missing != null || site.data.isEmpty()) {
             return missing;
         }
-        String mountPoint = site.data.mountPoint();
-        if (mountPoint != null) {
-            return mountPoint + "; the data is kept as it is";
+        String occupied =
+                BackupLayout.of(site, source, options, intent).obstacle(site.data.root(), intent);
+        if (occupied != null) {
+            return occupied + "; the data is kept as it is";
         }
         String problem = null;
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
@@ -175,39 +182,18 @@ final class BaseBackup {
         }
     }
 
-    /// Where the program will put tablespaces. It does so first of all, and when it fails it leaves
-    /// them as they are; the next attempt would refuse to write there.
-    private static List<Path> tablespaces(Site site, ServerAddress source, ProgramOptions options) {
-        String locations;
-        try (Connection connection = Sql.open(SourceCheck.target(site, source))) {
-            locations = Sql.one(connection, TABLESPACES);
-        } catch (SQLException e) {
-            LOG.log(
-                    System.Logger.Level.DEBUG,
-                    "The source does not tell its tablespaces: {0}",
-                    Sql.problem(e));
-            return List.of();
-        }
-        List<String> mappings = options.values("tablespace-mapping");
-        Stream<String> all = locations == null ? Stream.empty() : locations.lines();
-        return all.map(location ->
-                        mappings.stream()
-                                .filter(mapping -> mapping.startsWith(location + "="))
-                                .map(mapping -> mapping.substring(location.length() + 1))
-                                .findFirst()
-                                .orElse(location))
-                .map(Path::of)
-                .filter(Path::isAbsolute)
-                .toList();
-    }
-
     private static CommandResult attempt(
-            Site site, ServerAddress source, ProgramOptions options, TaskProgress progress)
+            Site site,
+            ServerAddress source,
+            ProgramOptions options,
+            BackupLayout layout,
+            TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
                 ToolLogin.to(site, source, site.settings.replication, site.settings.database)) {
             Command command =
                     Command.of(arguments(site, site.data.root(), login.conninfo(), options))
+                            .plus(layout.arguments())
                             .with(login.environment())
                             .with("LC_ALL", "C")
                             .tellingLines(new Meter(progress)::line);

@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.PostgresTask;
@@ -10,10 +11,12 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a new cluster into the world: `initdb` or the user's method, then roles and scripts.
@@ -40,31 +43,66 @@ final class Bootstrap {
         this.callbacks = callbacks;
     }
 
+    /// Creates the data and starts it. An interrupted bootstrap whose data is complete is resumed.
     TaskResult initialize(Site site, TaskProgress progress, long fence)
             throws InterruptedException {
-        String obstacle = obstacle(site);
+        memory.created = null;
+        Intent left = site.intents.read();
+        Intent resumed = left != null && left.kind() == Intent.Kind.RECOVERY ? left : null;
+        String obstacle = obstacle(site, resumed != null);
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
         BootstrapSettings.Custom custom = site.settings.bootstrap.custom();
         memory.bootstrapping = true;
-        memory.fill(true);
-        try {
-            String problem =
-                    custom == null ? initdb(site, progress) : custom(site, custom, progress);
-            if (problem != null) {
-                return new TaskResult.Failed(problem, true);
-            }
-        } catch (IOException e) {
-            return new TaskResult.Failed("a new cluster can't be made: " + e, true);
-        } finally {
-            memory.fill(false);
+        memory.created = resumed;
+        String problem = resumed == null ? create(site, custom, progress) : null;
+        if (problem != null) {
+            return new TaskResult.Failed(problem, true);
         }
         progress.state(
                 custom == null
                         ? PostgresState.STARTING
                         : PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP);
-        return start.start(site, mode(custom), site.settings.startTimeout, fence);
+        boolean recovered =
+                resumed != null
+                        && !site.data.hasRecoverySignal()
+                        && timeline(site) > resumed.timeline();
+        return start.start(
+                site, mode(recovered ? null : custom), site.settings.startTimeout, fence);
+    }
+
+    /// @return null on success, else the reason
+    private @Nullable String create(
+            Site site, BootstrapSettings.@Nullable Custom custom, TaskProgress progress)
+            throws InterruptedException {
+        memory.fill(true);
+        try {
+            LeftWork.end(site);
+            DataReplacement replacement = DataReplacement.of(site, Intent.Kind.BOOTSTRAP);
+            Path wal = custom == null ? site.settings.bootstrap.initdb().walDirectory() : null;
+            replacement.start(
+                    Stream.ofNullable(wal).toList(),
+                    List.of(),
+                    "an interrupted clone or bootstrap has left it");
+            memory.created = replacement.intent();
+            String problem =
+                    custom == null ? initdb(site, progress) : custom(site, custom, progress);
+            if (problem == null) {
+                site.intents.write(replacement.intent().recovering(timeline(site)));
+            }
+            return problem;
+        } catch (IOException e) {
+            return "a new cluster can't be made: " + e;
+        } finally {
+            memory.fill(false);
+        }
+    }
+
+    /// The latest timeline in the control file. The end of recovery raises it.
+    private static int timeline(Site site) throws InterruptedException {
+        ControlData control = site.control.read(Binaries.QUICK);
+        return control == null ? 0 : control.latestTimeline().value();
     }
 
     private static ServerStart.Mode mode(BootstrapSettings.@Nullable Custom custom) {
@@ -79,18 +117,18 @@ final class Bootstrap {
                 : new ServerStart.Mode.Primary();
     }
 
-    private static @Nullable String obstacle(Site site) throws InterruptedException {
+    private static @Nullable String obstacle(Site site, boolean resumes)
+            throws InterruptedException {
         String obstacle = site.obstacle();
         if (obstacle == null) {
             obstacle = site.unwritable();
         }
+        if (obstacle != null || resumes) {
+            return obstacle;
+        }
         try {
-            boolean filled = obstacle == null && !site.data.isEmpty();
-            return filled
-                    ? "data directory "
-                            + site.data.root()
-                            + " is not empty: nothing is made over it"
-                    : obstacle;
+            obstacle = DataReplacement.obstacle(site);
+            return obstacle != null ? obstacle : DataRemoval.tooManyFailures(site.data);
         } catch (IOException e) {
             return "data directory " + site.data.root() + " can't be read: " + e.getMessage();
         }
@@ -159,6 +197,7 @@ final class Bootstrap {
                 }
             }
             Roles.others(connection, site.settings, site.version());
+            site.intents.delete();
         } catch (SQLException e) {
             return new TaskResult.Failed(
                     "roles could not be made in the new cluster: " + Sql.problem(e), true);
@@ -206,7 +245,12 @@ final class Bootstrap {
         }
     }
 
+    /// Moves aside what this manager has just created, and nothing else.
     TaskResult discard(Site site, TaskProgress progress) throws InterruptedException {
+        Intent created = memory.created;
+        if (created == null) {
+            return TaskResult.success();
+        }
         TaskResult stopped =
                 stop.stop(
                         site,
@@ -222,7 +266,9 @@ final class Bootstrap {
         memory.bootstrapping = false;
         memory.role = MemberRole.UNINITIALIZED;
         try {
-            site.data.moveAside();
+            DataRemoval.moveAside(site.data, created);
+            site.intents.delete();
+            memory.created = null;
             return TaskResult.success();
         } catch (IOException e) {
             return new TaskResult.Failed(

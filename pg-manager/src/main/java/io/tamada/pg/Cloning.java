@@ -9,6 +9,7 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +29,35 @@ final class Cloning {
         this.memory = memory;
     }
 
+    /// Fills a directory that is empty or holds the leftovers of recorded work. A complete cluster
+    /// is replaced too, as [PostgresTask.Clone] promises; the engine never orders that.
     TaskResult clone(Site site, Upstream source, boolean baseBackupOnly, TaskProgress progress)
+            throws InterruptedException {
+        memory.created = null;
+        try {
+            Intent left = site.intents.read();
+            if (left != null
+                    && left.kind() == Intent.Kind.RECOVERY
+                    && site.postmaster.find() == null) {
+                // Another member has bootstrapped the cluster meanwhile.
+                DataRemoval.moveAside(site.data, left);
+                site.intents.delete();
+            }
+            String obstacle =
+                    site.data.hasData() || !Files.isDirectory(site.data.root())
+                            ? null
+                            : DataReplacement.obstacle(site);
+            return obstacle == null
+                    ? replace(site, source, baseBackupOnly, progress)
+                    : new TaskResult.Failed(obstacle, false);
+        } catch (IOException e) {
+            return new TaskResult.Failed("the data directory can't be filled: " + e, true);
+        }
+    }
+
+    /// Replaces whatever of PostgreSQL is in the directory: an operator or an option has asked for
+    /// it.
+    TaskResult replace(Site site, Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
         LeftWork.end(site);
         String obstacle = obstacle(site);
@@ -79,7 +108,13 @@ final class Cloning {
         }
         ServerAddress address = RecoverySettings.address(source, site.settings);
         try {
-            return address == null ? NO_SOURCE : baseBackup.refusal(site, address, options);
+            return address == null
+                    ? NO_SOURCE
+                    : baseBackup.refusal(
+                            site,
+                            address,
+                            options,
+                            DataReplacement.of(site, Intent.Kind.CLONE).intent());
         } catch (IOException e) {
             return "the source can't be asked for a base backup: " + e;
         }
@@ -89,7 +124,7 @@ final class Cloning {
     private static @Nullable String saveWhatIsLost(Site site, Upstream source)
             throws InterruptedException {
         ServerAddress address = RecoverySettings.address(source, site.settings);
-        if (address == null || !site.data.hasData()) {
+        if (address == null || !site.data.hasData() || site.intents.kind() != Intent.Kind.NONE) {
             return null;
         }
         try {
@@ -125,10 +160,11 @@ final class Cloning {
             throws IOException, InterruptedException {
         ServerAddress address = RecoverySettings.address(source, site.settings);
         List<String> problems = new ArrayList<>();
+        DataReplacement replacement = DataReplacement.of(site, Intent.Kind.CLONE);
         for (ReplicaMethod method : methods) {
-            String problem = by(site, address, method, progress);
+            String problem = by(site, address, method, replacement, progress);
             if (problem == null) {
-                finish(site);
+                finish(site, replacement);
                 return TaskResult.success();
             }
             LOG.log(System.Logger.Level.WARNING, problem);
@@ -138,21 +174,32 @@ final class Cloning {
     }
 
     private @Nullable String by(
-            Site site, @Nullable ServerAddress address, ReplicaMethod method, TaskProgress progress)
+            Site site,
+            @Nullable ServerAddress address,
+            ReplicaMethod method,
+            DataReplacement replacement,
+            TaskProgress progress)
             throws IOException, InterruptedException {
         return switch (method) {
             case ReplicaMethod.BaseBackupMethod(var options) ->
-                    address == null ? NO_SOURCE : baseBackup.run(site, address, options, progress);
-            case ReplicaMethod.CustomMethod custom -> custom(site, address, custom, progress);
+                    address == null
+                            ? NO_SOURCE
+                            : baseBackup.run(site, address, options, replacement, progress);
+            case ReplicaMethod.CustomMethod custom ->
+                    custom(site, address, custom, replacement, progress);
         };
     }
 
-    private void finish(Site site) throws IOException, InterruptedException {
+    private void finish(Site site, DataReplacement replacement)
+            throws IOException, InterruptedException {
+        replacement.restoreWalLink();
         site.data.closeToOthers();
         site.files.restoreBackups();
         Files.deleteIfExists(site.data.file("promote"));
         Files.deleteIfExists(site.data.file("postmaster.pid"));
         site.files.markStandby(site.version());
+        site.intents.delete();
+        memory.created = replacement.intent();
         memory.lastFailure = null;
         memory.wasPrimary = false;
     }
@@ -161,23 +208,30 @@ final class Cloning {
             Site site,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
+            DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         if (address == null && !method.noLeader()) {
             return method.name() + " needs a running source (no_leader is not set)";
         }
         if (method.keepData()) {
+            replacement.startInPlace();
             return runs(site, address, method, progress);
         }
-        site.data.clear("a replica is made by " + method.name());
+        List<Path> tablespaces =
+                address == null
+                        ? List.of()
+                        : BackupLayout.of(site, address, ProgramOptions.NONE, replacement.intent())
+                                .tablespaces();
+        replacement.start(List.of(), tablespaces, "a replica is made by " + method.name());
         try {
             String problem = runs(site, address, method, progress);
             if (problem != null) {
-                site.data.clear(method.name() + " did not finish");
+                replacement.abandon(method.name() + " did not finish");
             }
             return problem;
         } catch (InterruptedException e) {
-            site.data.clear(method.name() + " was cancelled half-way");
+            replacement.abandon(method.name() + " was cancelled half-way");
             throw e;
         }
     }

@@ -199,6 +199,12 @@ final class Configuration {
             memory.rewriteWhenReady = true;
             return OrderResult.DONE;
         }
+        try {
+            // The server runs as a member: whatever was recorded about its data is over.
+            site.intents.delete();
+        } catch (IOException e) {
+            return new OrderResult.Failed("the record of finished work can't be deleted: " + e);
+        }
         return rewriteRunning(site, by, true);
     }
 

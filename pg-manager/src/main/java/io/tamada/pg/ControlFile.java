@@ -32,7 +32,12 @@ final class ControlFile {
     private @Nullable Read last;
 
     /// @param values every line of the program, `Current ` left out
-    record Read(ByteBuffer bytes, Map<String, String> values, ControlData control) {}
+    record Read(ByteBuffer bytes, Map<String, String> values, ControlData control) {
+
+        long segmentSize() {
+            return Long.parseLong(values.getOrDefault("Bytes per WAL segment", "16777216"));
+        }
+    }
 
     ControlFile(DataDirectory data, Binaries binaries, CommandRunner runner) {
         this.data = data;

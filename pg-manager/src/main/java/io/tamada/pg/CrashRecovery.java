@@ -23,6 +23,9 @@ final class CrashRecovery {
 
     static TaskResult run(Site site, ServerMemory memory) throws InterruptedException {
         String obstacle = site.obstacle();
+        if (obstacle == null) {
+            obstacle = StartObstacles.inconsistent(site);
+        }
         if (obstacle == null && site.postmaster.find() != null) {
             obstacle = "a server runs on " + site.data.root();
         }
@@ -36,6 +39,7 @@ final class CrashRecovery {
         new ArchiveCommands(site).archiveReady();
         new LockFiles(site).releaseData();
         try {
+            site.data.closeToOthers();
             emptyArchiveStatus(site);
             site.files.writeRecoveryMarks(null, false, site.version());
             List<String> argv =

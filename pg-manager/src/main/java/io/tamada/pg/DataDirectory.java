@@ -4,31 +4,28 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What is on disk: PostgreSQL's data directory.
 final class DataDirectory {
 
-    private static final System.Logger LOG = System.getLogger(DataDirectory.class.getName());
-
     private static final String UNFINISHED = "backup_manifest.tmp";
 
-    /// What PostgreSQL and its tools leave in a data directory: a directory with nothing else is a
-    /// copy that was never finished, anything else belongs to somebody.
+    /// What PostgreSQL and its tools leave in a data directory. A directory with anything else and
+    /// without a cluster is not replaced even on request: `data_dir` is probably wrong.
     private static final Set<String> OWN_NAMES =
             Set.of(
                     "base",
@@ -56,9 +53,6 @@ final class DataDirectory {
 
     private final Path root;
 
-    /// Directories outside that a copy fills before the links to them are there.
-    private volatile List<String> expected = List.of();
-
     DataDirectory(Path root) {
         this.root = root;
     }
@@ -73,16 +67,50 @@ final class DataDirectory {
 
     /// Missing, or nothing in it.
     boolean isEmpty() throws IOException {
-        return isEmpty(root);
+        return entries(root).isEmpty();
     }
 
-    private static boolean isEmpty(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return true;
+    /// The entries of a directory without `lost+found`; none when it is missing.
+    static List<Path> entries(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            return List.of();
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.allMatch(entry -> entry.getFileName().toString().equals("lost+found"));
+            return entries.filter(entry -> !entry.endsWith("lost+found")).toList();
         }
+    }
+
+    /// Why a directory that is not empty holds no cluster that could be started.
+    String incompleteness() {
+        String reason;
+        if (Files.exists(file("global/pg_control.old"))) {
+            reason = "was upgraded with pg_upgrade --link, and shares its files with the new one";
+        } else if (isUnfinishedCopy()) {
+            reason = "holds a base backup that did not finish";
+        } else {
+            reason =
+                    "is not empty but has no "
+                            + (Files.exists(file("PG_VERSION"))
+                                    ? "global/pg_control"
+                                    : "PG_VERSION");
+        }
+        return "data directory " + root + " " + reason;
+    }
+
+    /// The tablespace locations that an earlier release noted for a base backup that did not
+    /// finish.
+    List<Path> legacyTablespaces() throws IOException {
+        return Files.exists(legacyNote())
+                ? Files.readAllLines(legacyNote()).stream().map(Path::of).toList()
+                : List.of();
+    }
+
+    void forgetLegacyTablespaces() throws IOException {
+        Files.deleteIfExists(legacyNote());
+    }
+
+    private Path legacyNote() {
+        return root.resolveSibling(root.getFileName() + ".copying");
     }
 
     /// A cluster is here, and all of it. What can't be looked at, for want of rights or since the
@@ -104,67 +132,6 @@ final class DataDirectory {
     /// A user's method says that its copy is complete, whatever it has brought along.
     void finished() throws IOException {
         Files.deleteIfExists(file(UNFINISHED));
-    }
-
-    /// A copy is about to fill these directories of tablespaces, too. Those that are empty now are
-    /// its own, and are cleared with the rest; where the file beside the data can be written, also
-    /// by an agent that is started after this one was killed.
-    void expect(List<Path> outside) throws IOException {
-        List<String> own = new ArrayList<>();
-        for (Path directory : outside) {
-            if (isEmpty(directory)) {
-                own.add(directory.toString());
-            }
-        }
-        expected = List.copyOf(own);
-        Path note = copying();
-        if (own.isEmpty()) {
-            Files.deleteIfExists(note);
-        } else if (Files.isWritable(note.toAbsolutePath().getParent())) {
-            Files.write(note, own);
-        }
-    }
-
-    private Path copying() {
-        return root.resolveSibling(root.getFileName() + ".copying");
-    }
-
-    private void clearExpected() throws IOException {
-        Path note = copying();
-        List<String> directories =
-                expected.isEmpty() && Files.exists(note) ? Files.readAllLines(note) : expected;
-        for (String directory : directories) {
-            for (Path part : partsOfTablespace(Path.of(directory))) {
-                deleteContent(part);
-                Files.delete(part);
-            }
-        }
-        expected = List.of();
-        Files.deleteIfExists(note);
-    }
-
-    /// What PostgreSQL has made there, for each of its versions.
-    private static List<Path> partsOfTablespace(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> parts = Files.list(directory)) {
-            return parts.filter(part -> part.getFileName().toString().startsWith("PG_")).toList();
-        }
-    }
-
-    /// Null when `pg_basebackup` would find everything empty that is cleared before, else why not.
-    @Nullable String mountPoint() throws IOException {
-        List<Path> targets = new ArrayList<>(linkedDirectories());
-        targets.add(root);
-        for (Path target : targets) {
-            if (Files.exists(target.resolve("lost+found"))) {
-                return target
-                        + " is the top of a file system and holds lost+found, and pg_basebackup fills empty"
-                        + " directories only: use a directory below it";
-            }
-        }
-        return null;
     }
 
     /// Null when the directory may be filled, else why not.
@@ -267,34 +234,9 @@ final class DataDirectory {
         return new TimelineHistory(switches);
     }
 
-    /// Deletes all content, and what its links for WAL and tablespaces point at. The directory
-    /// itself stays, because it may be a mount point.
-    void clear(String why) throws IOException {
-        clearExpected();
-        if (!Files.exists(root)) {
-            return;
-        }
-        if (!isEmpty()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Deleting the content of the data directory {0}: {1}",
-                    root,
-                    why);
-        }
-        // Whatever interrupts this, what is left must not pass for a cluster: without its WAL or a
-        // tablespace it might even start.
-        if (Files.deleteIfExists(file("global/pg_control"))) {
-            AtomicFile.sync(file("global"));
-        }
-        for (Path target : linkedDirectories()) {
-            deleteContent(target);
-        }
-        deleteContent(root);
-    }
-
     /// Deletes all replication slots of a server that is down.
     void dropSlots() throws IOException {
-        deleteContent(file("pg_replslot"));
+        DataRemoval.deleteContent(file("pg_replslot"));
     }
 
     /// Takes rights from others that keep the server from starting; a method of the user's may have
@@ -308,108 +250,18 @@ final class DataDirectory {
         }
     }
 
-    /// What `pg_wal` and the tablespace links point at, outside of the data directory.
-    private List<Path> linkedDirectories() throws IOException {
-        List<Path> targets = new ArrayList<>();
-        for (Path link : links()) {
-            targets.add(link.toRealPath());
-        }
-        return targets;
-    }
-
-    private List<Path> links() throws IOException {
-        List<Path> links = new ArrayList<>(List.of(file("pg_wal"), file("pg_xlog")));
-        if (Files.isDirectory(file("pg_tblspc"))) {
-            try (Stream<Path> tablespaces = Files.list(file("pg_tblspc"))) {
-                links.addAll(tablespaces.toList());
+    /// Where `pg_wal` and the links in `pg_tblspc` point, by their paths in the data directory.
+    Map<String, Path> links() throws IOException {
+        List<Path> candidates = new ArrayList<>(List.of(file("pg_wal"), file("pg_xlog")));
+        candidates.addAll(entries(file("pg_tblspc")));
+        Map<String, Path> links = new TreeMap<>();
+        for (Path link : candidates) {
+            if (Files.isSymbolicLink(link)) {
+                links.put(
+                        root.relativize(link).toString(),
+                        link.resolveSibling(Files.readSymbolicLink(link)).normalize());
             }
         }
-        links.removeIf(link -> !Files.isSymbolicLink(link) || !Files.isDirectory(link));
         return links;
-    }
-
-    private static void deleteContent(Path directory) throws IOException {
-        Path real = directory.toRealPath();
-        Files.walkFileTree(
-                real,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.delete(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(
-                            Path visited, @Nullable IOException problem) throws IOException {
-                        if (problem != null) {
-                            throw problem;
-                        }
-                        if (!visited.equals(real)
-                                && !visited.getFileName().toString().equals("lost+found")) {
-                            Files.delete(visited);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult preVisitDirectory(
-                            Path visited, BasicFileAttributes attributes) {
-                        return visited.getFileName().toString().equals("lost+found")
-                                ? FileVisitResult.SKIP_SUBTREE
-                                : FileVisitResult.CONTINUE;
-                    }
-
-                    // It is root's own, and can't even be opened.
-                    @Override
-                    public FileVisitResult visitFileFailed(Path visited, IOException problem)
-                            throws IOException {
-                        if (visited.getFileName().toString().equals("lost+found")) {
-                            return FileVisitResult.CONTINUE;
-                        }
-                        throw problem;
-                    }
-                });
-    }
-
-    /// Moves the directory aside as `….failed`, and so what its links for WAL and tablespaces point
-    /// at: a new cluster can only be made where these are empty. Older ones of that name go.
-    void moveAside() throws IOException {
-        if (isEmpty()) {
-            return;
-        }
-        for (Path link : links()) {
-            Path target = link.toRealPath();
-            try {
-                Path aside = aside(target);
-                Files.delete(link);
-                Files.createSymbolicLink(link, aside);
-            } catch (IOException e) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "{0} can''t be moved aside ({1}): empty it before a new cluster is made",
-                        target,
-                        e.toString());
-            }
-        }
-        Path _ = aside(root);
-    }
-
-    private static Path aside(Path directory) throws IOException {
-        Path failed = directory.resolveSibling(directory.getFileName() + ".failed");
-        if (Files.exists(failed)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Deleting {0}, left by an earlier failed bootstrap",
-                    failed);
-            deleteContent(failed);
-            Files.delete(failed);
-        }
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "Moving the data of the failed bootstrap to {0}",
-                failed);
-        return Files.move(directory, failed);
     }
 }

@@ -183,7 +183,7 @@ final class LostWrites {
             throw e.getCause();
         }
         if (folder != null) {
-            keep(site, fork, end(tally, control.control()), segmentSize(control), folder);
+            keep(site, fork, end(tally, control.control()), control.segmentSize(), folder);
         }
         return new Report(
                 fork,
@@ -203,10 +203,6 @@ final class LostWrites {
         }
         Lsn last = tally.last;
         return last != null && last.isAfter(control.checkpoint()) ? last : control.checkpoint();
-    }
-
-    private static long segmentSize(ControlFile.Read control) {
-        return Long.parseLong(control.values().getOrDefault("Bytes per WAL segment", "16777216"));
     }
 
     private static Path folder(Path below, Site site, Fork fork) throws IOException {
@@ -264,7 +260,7 @@ final class LostWrites {
             throws InterruptedException {
         Lsn from = fork.at();
         Timeline present = control.control().timeline();
-        long segment = segmentSize(control);
+        long segment = control.segmentSize();
         TimelineHistory history = site.data.history(present);
         if (history != null) {
             for (TimelineHistory.Switch ended : history.switches()) {

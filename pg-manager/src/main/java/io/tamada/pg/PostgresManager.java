@@ -2,6 +2,7 @@ package io.tamada.pg;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
@@ -23,6 +24,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL on this machine, under the engine's orders.
 ///
 /// The server is no child of this process and outlives it: a new manager on the same data directory
-/// takes over what runs. Nothing is started as root. Data is deleted by [PostgresTask.Clone],
-/// [PostgresTask.Reinitialize] and the options that say so, never otherwise, and each time it is
-/// logged.
+/// takes over what runs. Nothing is started as root. Data is deleted by [PostgresTask.Clone] and
+/// [PostgresTask.Reinitialize], or when a recorded clone or bootstrap has left it incomplete. Each
+/// deletion is logged.
 public final class PostgresManager implements PostgresControl {
 
     private static final System.Logger LOG = System.getLogger(PostgresManager.class.getName());
@@ -53,6 +55,7 @@ public final class PostgresManager implements PostgresControl {
     private final DivergenceCheck divergence;
     private final Tasks tasks;
     private volatile Site site;
+    private volatile DataFacts dataFacts = DataFacts.NONE;
 
     /// With settings that change only by [#settings(PostgresSettings)].
     public PostgresManager(PostgresSettings settings, TimeSource time) {
@@ -144,7 +147,25 @@ public final class PostgresManager implements PostgresControl {
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
+        dataFacts = new DataFacts(Set.of(), null, interrupted(now));
         return seen;
+    }
+
+    private static DataFacts.Interrupted interrupted(Site now) {
+        return switch (now.intents.kind()) {
+            case NONE, CLONE, BOOTSTRAP -> DataFacts.Interrupted.NOTHING;
+            case RECOVERY -> DataFacts.Interrupted.BOOTSTRAP;
+            // The rewind of an agent that was killed may still finish.
+            case REWIND ->
+                    LeftWork.on(now) == null
+                            ? DataFacts.Interrupted.REWIND
+                            : DataFacts.Interrupted.NOTHING;
+        };
+    }
+
+    @Override
+    public DataFacts dataFacts() {
+        return dataFacts;
     }
 
     @Override

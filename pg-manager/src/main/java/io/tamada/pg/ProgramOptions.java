@@ -1,8 +1,10 @@
 package io.tamada.pg;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A user's options for one of PostgreSQL's programs; those that would take the reins out of our
@@ -31,6 +33,14 @@ record ProgramOptions(List<Option> all) {
             }
         }
         return values;
+    }
+
+    /// The WAL directory that `initdb` or `pg_basebackup` is given; null for none.
+    @Nullable Path walDirectory() {
+        return Stream.concat(values("waldir").stream(), values("xlogdir").stream())
+                .findFirst()
+                .map(path -> Path.of(path).normalize())
+                .orElse(null);
     }
 
     /// The forbidden ones among them.

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,6 +60,10 @@ final class Rewind {
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
+        String inconsistent = StartObstacles.inconsistent(site);
+        if (inconsistent != null) {
+            return new TaskResult.Failed(inconsistent, false);
+        }
         ServerAddress address = SourceCheck.primaryOf(site, given);
         TaskResult stopped =
                 stop.stop(
@@ -94,6 +99,7 @@ final class Rewind {
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
                 ToolLogin.to(site, address, site.rewindRole(), site.settings.database)) {
+            site.intents.write(Intent.of(Intent.Kind.REWIND, site.version().majorText(), Map.of()));
             CommandResult result = rewind(site, source, login, archive);
             return result.succeeded()
                     ? succeeded(site, lost, progress)
@@ -186,17 +192,21 @@ final class Rewind {
         }
         site.files.markStandby(site.version());
         Files.deleteIfExists(site.data.file("promote"));
+        site.intents.delete();
         memory.wasPrimary = false;
         memory.lastFailure = null;
         progress.state(PostgresState.STOPPED);
         return new TaskResult.Succeeded(lost == null ? null : lost.sentence());
     }
 
-    /// When the source doesn't answer now, that was why, and the data is as it was: the same may
-    /// work later.
+    /// Another attempt may work if the data is unchanged and the source was the cause.
     private static TaskResult failed(Site site, ServerAddress address, CommandResult result)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         String problem = result.problem("pg_rewind");
+        if (site.intents.kind() == Intent.Kind.REWIND) {
+            return new TaskResult.Failed(problem, false);
+        }
+        site.intents.delete();
         boolean usable = site.control.read(CONTROL_WAIT) != null;
         try {
             boolean healthy = SourceCheck.refusal(site, address) == null;

@@ -132,8 +132,8 @@ final class ServerLook {
         memory.startingSinceNanos = null;
         memory.unresponsiveSinceNanos = null;
         try {
-            if (site.data.isEmpty()) {
-                return new LocalPostgres.NoData(null);
+            if (!site.data.hasData() || site.intents.kind().fills()) {
+                return new LocalPostgres.NoData(DataReplacement.obstacle(site));
             }
         } catch (IOException e) {
             return new LocalPostgres.NoData(
@@ -143,9 +143,7 @@ final class ServerLook {
                             + e.getMessage()
                             + "): give it to the agent's user");
         }
-        if (!site.data.hasData()) {
-            return new LocalPostgres.NoData(site.data.foreignContent());
-        }
+
         return new LocalPostgres.Stopped(
                 site.control.read(within.remaining()),
                 crashed,

@@ -50,6 +50,10 @@ final class ServerMemory {
     /// A new cluster is being made: no callbacks, no role changes.
     volatile boolean bootstrapping;
 
+    /// What this manager last created in the data directory, which a failed bootstrap may move
+    /// aside; null for nothing.
+    volatile @Nullable Intent created;
+
     /// Configuration is due that the server could not take: it gets it when it is next seen ready.
     volatile boolean rewriteWhenReady;
 

@@ -65,6 +65,12 @@ final class ServerStart {
         if (obstacle == null) {
             obstacle = site.unwritable();
         }
+        if (obstacle == null) {
+            obstacle = StartObstacles.inconsistent(site);
+        }
+        if (obstacle == null && mode instanceof Mode.Standby) {
+            obstacle = StartObstacles.targetedRecovery(site);
+        }
         if (obstacle == null && site.postmaster.isSingleUser()) {
             obstacle =
                     "the data is in use by a server in single-user mode: wait until it has ended";
@@ -76,6 +82,10 @@ final class ServerStart {
             return failed(obstacle, false);
         }
         try {
+            if (!memory.bootstrapping) {
+                site.intents.delete();
+            }
+            site.data.closeToOthers();
             Parameters parameters = write(site, mode);
             makeDirectories(parameters);
             LockFiles locks = new LockFiles(site);

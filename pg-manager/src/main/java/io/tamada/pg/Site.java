@@ -25,6 +25,7 @@ final class Site {
     final ControlFile control;
     final Postmaster postmaster;
     final ConfigFiles files;
+    final IntentFile intents;
     final ParameterTrial trial;
 
     Site(PostgresSettings settings, CommandRunner runner) {
@@ -36,6 +37,7 @@ final class Site {
         control = new ControlFile(data, binaries, runner);
         postmaster = new Postmaster(data, binaries.name("postgres"));
         files = new ConfigFiles(settings, data);
+        intents = new IntentFile(data, settings.pgpass);
     }
 
     /// The version whose rules count: that of the programs if they fit the data, else that of the

@@ -229,7 +229,7 @@ final class Tasks {
                                 true),
                         progress);
         return stopped.succeeded()
-                ? cloning.clone(site, source, baseBackupOnly, progress)
+                ? cloning.replace(site, source, baseBackupOnly, progress)
                 : stopped;
     }
 

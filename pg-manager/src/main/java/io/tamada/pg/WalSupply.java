@@ -4,14 +4,11 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.model.Values;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.OsProcess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +17,8 @@ import org.postgresql.copy.CopyDual;
 
 /// Finds out that the WAL which a standby needs next is gone at its source.
 ///
-/// The server itself tells it to its log alone, again and again. So when it has been at one and the
-/// same WAL file for a while and gets no further, its source is asked for that file as the server
-/// would ask.
+/// The server reports it only in its log. So when it has stayed at one WAL file for a while, and
+/// has nothing left to replay from its own disk, its source is asked for that file.
 final class WalSupply {
 
     private static final Duration STALL = Duration.ofSeconds(5);
@@ -110,7 +106,9 @@ final class WalSupply {
         }
         Wait due = due(progress, source);
         if (due != null) {
-            Thread.ofVirtual().name("wal-supply").start(() -> answered(due, ask(site, due)));
+            Thread.ofVirtual()
+                    .name("wal-supply")
+                    .start(() -> answered(due, isMissing(site, due.source(), due.file())));
         }
     }
 
@@ -171,36 +169,22 @@ final class WalSupply {
         changes.tell();
     }
 
-    private static boolean ask(Site site, Wait about) {
+    /// Whether the server needs this file from its source, and the source has removed it.
+    static boolean isMissing(Site site, Source source, String file) {
         try {
-            Lsn start = start(site, about.file());
+            ControlFile.Read control = site.control.readAll(ANSWER);
+            WalSegment segment =
+                    control == null ? null : WalSegment.parse(file, control.segmentSize());
             Sql.Target target =
-                    site.target(
-                                    about.source().address(),
-                                    site.settings.replication,
-                                    site.settings.database)
+                    site.target(source.address(), site.settings.replication, site.settings.database)
                             .replicating(Sql.Replication.PHYSICAL);
-            return start != null && isGone(target, timeline(about.file()), start);
+            return segment != null
+                    && !LocalWal.hasMoreToReplay(site, segment)
+                    && isGone(target, segment.timeline(), segment.start());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
-    }
-
-    private static Timeline timeline(String file) {
-        return Timeline.of(Integer.parseInt(file.substring(0, 8), 16));
-    }
-
-    /// Where a WAL file begins; null when the control file doesn't tell how large they are.
-    private static @Nullable Lsn start(Site site, String file) throws InterruptedException {
-        ControlFile.Read control = site.control.readAll(ANSWER);
-        Map<String, String> values = control == null ? Map.of() : control.values();
-        OptionalLong size = Values.integer(values.get("Bytes per WAL segment"));
-        return size.isEmpty()
-                ? null
-                : Lsn.of(
-                        (Long.parseLong(file.substring(8, 16), 16) << 32)
-                                + Long.parseLong(file.substring(16), 16) * size.getAsLong());
     }
 
     /// Asks for a stream as a standby does. Whatever else the source objects to says nothing about

@@ -2,6 +2,7 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +130,48 @@ class CustomBootstrapTest {
                 .doesNotContainKey("hot_standby");
         assertThat(Files.readString(made.data().resolve("postgresql.conf")))
                 .doesNotContain("recovery_target");
+    }
+
+    @Test
+    void anInterruptedRecoveryIsResumedWithItsTarget() throws IOException {
+        Path held = folder.resolve("held");
+        Path released = folder.resolve("released");
+        String slowly =
+                "until test -e %s; do touch %s; sleep 0.05; done; %s"
+                        .formatted(released, held, backUp());
+        use(
+                Map.of(
+                        "command",
+                        restoring(""),
+                        "recovery_conf",
+                        Map.of(
+                                "restore_command",
+                                slowly,
+                                "recovery_target_name",
+                                "here",
+                                "recovery_target_action",
+                                "promote")));
+        TestServer first = made;
+        CompletableFuture<TaskResult> bootstrap =
+                CompletableFuture.supplyAsync(() -> first.run(new PostgresTask.Initialize()));
+        TestServer.awaitTrue("the recovery", () -> Files.exists(held));
+        assertThat(made.manager.fence(made.soon())).isTrue();
+        assertThat(bootstrap.join().succeeded()).isFalse();
+        Files.createFile(released);
+        Files.delete(folder.resolve("arguments"));
+
+        made.restartAgent();
+        made.stopped();
+        assertThat(made.manager.dataFacts().interrupted())
+                .isEqualTo(DataFacts.Interrupted.BOOTSTRAP);
+        made.succeed(new PostgresTask.Initialize());
+        made.await("the end of recovery", s -> s instanceof LocalPostgres.Primary);
+        made.succeed(new PostgresTask.FinishBootstrap());
+
+        assertThat(folder.resolve("arguments")).as("the method ran again").doesNotExist();
+        assertThat(made.sql("SELECT max(x) FROM public.t")).isEqualTo("1");
+        made.primary();
+        assertThat(made.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.NOTHING);
     }
 
     @Test

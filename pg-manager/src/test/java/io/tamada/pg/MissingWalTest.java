@@ -3,6 +3,7 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
@@ -11,6 +12,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -122,5 +124,35 @@ class MissingWalTest {
                 .isEqualTo(new TaskResult.StillStarting());
         assertThat(missing().problem()).contains("is gone on one");
         assertThat(standby.look()).isInstanceOf(LocalPostgres.Starting.class);
+    }
+
+    @Test
+    void walOnTheDiskOfADelayedStandbyIsNotMissing() throws Exception {
+        standby.section.put("recovery_conf", Map.of("recovery_min_apply_delay", "1h"));
+        standby.restartAgent();
+        standby.succeed(new PostgresTask.Restart(primary.upstream(), TestServer.PATIENCE));
+        primary.sql("CREATE TABLE public.delayed (x int)");
+        Lsn end = Lsn.parse(primary.sql("SELECT pg_current_wal_flush_lsn()"));
+        standby.await(
+                "the WAL",
+                s -> s instanceof LocalPostgres.Standby b && !b.received().isBefore(end));
+        standby.succeed(new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
+        primaryThrowsWalAway();
+        standby.succeed(
+                new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
+        String delayed =
+                "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'";
+        TestServer.awaitTrue("the delay", () -> standby.sql(delayed).equals("1"));
+        Site site = new Site(standby.settings(), new CommandRunner());
+        WalSupply.Source source =
+                new WalSupply.Source(primary.upstream(), primary.settings().listen, false, end);
+        String file = primary.sql("SELECT pg_walfile_name('" + end + "')");
+
+        assertThat(WalSupply.isMissing(site, source, file)).isFalse();
+
+        standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
+        standby.sql("SELECT pg_reload_conf()");
+        TestServer.awaitTrue("the end of the delay", () -> standby.sql(delayed).equals("0"));
+        assertThat(WalSupply.isMissing(site, source, file)).isTrue();
     }
 }

@@ -2,13 +2,16 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +84,40 @@ class RewindTest extends ServerFixture {
     @Test
     void itIsBroughtForOneThatWasAStandbySince() {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        rewinds();
+    }
+
+    @Test
+    void halfRewoundDataIsNeverStarted() throws IOException {
+        Path blocked = old.data().resolve("global/pg_filenode.map");
+        Files.setPosixFilePermissions(blocked, PosixFilePermissions.fromString("r--------"));
+        TaskResult result = old.run(new PostgresTask.Rewind(leader.upstream()));
+        assertThat(((TaskResult.Failed) result).problem()).contains("pg_filenode.map");
+
+        old.restartAgent();
+        old.stopped();
+        assertThat(old.manager.dataFacts().interrupted()).isEqualTo(DataFacts.Interrupted.REWIND);
+        result =
+                old.run(
+                        new PostgresTask.StartStandby(
+                                leader.upstream(), false, TestServer.PATIENCE));
+        assertThat(((TaskResult.Failed) result).problem()).contains("interrupted rewind");
+
+        old.succeed(new PostgresTask.Reinitialize(leader.upstream(), false));
+        old.succeed(new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
+        old.awaitStreaming();
+    }
+
+    @Test
+    @Tag("full")
+    void aRewindThatFailedBeforeItChangedAnythingMayRunAgain() {
+        old.section.put("rewind", List.of("no-such-option"));
+        old.restartAgent();
+        assertThat(old.run(new PostgresTask.Rewind(leader.upstream())))
+                .isInstanceOf(TaskResult.Failed.class);
+
+        old.section.put("rewind", List.of("no-sync"));
+        old.restartAgent();
         rewinds();
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,17 +34,21 @@ class UnfinishedDataTest {
         Path locked = Files.createDirectories(tablespace.resolve("PG_17_202406281/16384"));
         Files.writeString(locked.resolve("16385"), "table");
         Files.createSymbolicLink(data.file("pg_tblspc/16383"), tablespace);
+        Intent intent =
+                Intent.of(Intent.Kind.CLONE, "17", data.links())
+                        .covering(List.of(), List.of(tablespace));
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-x------"));
 
         try {
-            assertThatThrownBy(() -> data.clear("of a test")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> DataRemoval.delete(data, intent, "of a test"))
+                    .isInstanceOf(IOException.class);
         } finally {
             Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("rwx------"));
         }
 
         assertThat(data.isEmpty()).isFalse();
         assertThat(data.hasData()).isFalse();
-        data.clear("of a test");
+        DataRemoval.delete(data, intent, "of a test");
         assertThat(data.isEmpty()).isTrue();
         assertThat(tablespace).isEmptyDirectory();
     }

@@ -265,6 +265,7 @@ final class Lies {
                 o.watchdogHealthy(),
                 o.storage(),
                 o.missingWal(),
+                o.data(),
                 ping,
                 o.leaving(),
                 evidence,

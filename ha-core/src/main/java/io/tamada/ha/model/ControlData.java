@@ -23,6 +23,14 @@ public record ControlData(
         boolean rewindable,
         @Nullable Shutdown shutdown) {
 
+    /// The latest timeline that the data has been on. The end of recovery shows in the minimum
+    /// recovery point before it shows in a checkpoint.
+    public Timeline latestTimeline() {
+        return minRecoveryTimeline != null && minRecoveryTimeline.isAfter(timeline)
+                ? minRecoveryTimeline
+                : timeline;
+    }
+
     /// @param checkpoint the shutdown checkpoint record
     /// @param publish what to publish as the last position: the record before it when that is a WAL
     ///   switch

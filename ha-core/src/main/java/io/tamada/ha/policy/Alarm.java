@@ -2,6 +2,7 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
@@ -38,6 +39,13 @@ public final class Alarm {
         String storage = ofStorage(seen);
         if (storage != null) {
             return storage;
+        }
+        if (seen.data().interrupted() == DataFacts.Interrupted.REWIND
+                && !(seen.task() instanceof TaskView.Running)) {
+            return "pg_rewind was interrupted and left the data inconsistent; "
+                    + (mayCloneAfterFailure(seen)
+                            ? "it is replaced when a leader runs"
+                            : "replace it with: " + reinit(seen));
         }
         String diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
         if (diverged != null) {

@@ -56,14 +56,16 @@ public final class HaPolicy {
             case Situation.NoData s ->
                     first(
                             () -> lease.decide(d, s.view()),
-                            () -> Duties.configure(d),
+                            () -> d.seen.postgres().isUp() ? null : Duties.configure(d),
                             () -> requests.decide(d, s.view()),
+                            () -> InterruptedWorkRules.decide(d, s.view()),
                             () -> bootstrap.decide(d, s));
             case Situation.Down s ->
                     first(
                             () -> lease.decide(d, s.view()),
                             () -> Duties.configure(d),
                             () -> requests.decide(d, s.view()),
+                            () -> InterruptedWorkRules.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
                             () -> recovery.decide(d, s));
             case Situation.Leading s ->

@@ -4,12 +4,14 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.StorageFault;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// All that a decision is made from.
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param storage what is wrong with the disks under the data; null when nothing is known to be
 /// @param missingWal what a standby needs next and its source hasn't got; null when nothing is
 ///   known to be missing
+/// @param data what else is known about the data directory
 /// @param ping a primary that goes on without the store, as it last told us; null when none did
 /// @param leaving the agent was asked to end
 /// @param evidence what was asked for and done in this turn
@@ -49,6 +52,7 @@ public record Observation(
         boolean watchdogHealthy,
         @Nullable StorageFault storage,
         @Nullable MissingWal missingWal,
+        DataFacts data,
         @Nullable FailsafePromise ping,
         boolean leaving,
         Evidence evidence,
@@ -58,5 +62,51 @@ public record Observation(
 
     public Observation {
         requests = List.copyOf(requests);
+        // Journals of earlier releases do not have it.
+        data = Objects.requireNonNullElse(data, DataFacts.NONE);
+    }
+
+    /// Without [DataFacts].
+    public Observation(
+            MemberSettings me,
+            ClusterSettings settings,
+            ConfigDocument ownConfig,
+            StoreAnswer store,
+            DcsCapabilities capabilities,
+            LocalPostgres postgres,
+            @Nullable HeldLease lease,
+            boolean leaseRefused,
+            TaskView task,
+            List<PendingRequest> requests,
+            boolean watchdogHealthy,
+            @Nullable StorageFault storage,
+            @Nullable MissingWal missingWal,
+            @Nullable FailsafePromise ping,
+            boolean leaving,
+            Evidence evidence,
+            Memory memory,
+            long now,
+            Instant wall) {
+        this(
+                me,
+                settings,
+                ownConfig,
+                store,
+                capabilities,
+                postgres,
+                lease,
+                leaseRefused,
+                task,
+                requests,
+                watchdogHealthy,
+                storage,
+                missingWal,
+                DataFacts.NONE,
+                ping,
+                leaving,
+                evidence,
+                memory,
+                now,
+                wall);
     }
 }

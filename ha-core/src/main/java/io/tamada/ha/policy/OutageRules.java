@@ -1,6 +1,7 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
@@ -76,6 +77,7 @@ final class OutageRules {
                         : started != null && d.longAgo(started, d.ttl());
         return d.seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && !stopped.backupLabel()
+                        && d.seen.data().interrupted() == DataFacts.Interrupted.NOTHING
                         && !d.memory.rewind.isForGood()
                         && d.seen.lease() == null
                         && due

@@ -85,7 +85,7 @@ final class RewindRules {
         return d.seen.postgres().isUp() ? null : d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, problem);
     }
 
-    private static boolean canAnswer(ClusterView view, Upstream source) {
+    static boolean canAnswer(ClusterView view, Upstream source) {
         if (!(source instanceof Upstream.Member(MemberName name, _))) {
             return true;
         }
@@ -137,7 +137,7 @@ final class RewindRules {
     }
 
     /// A source that has just refused is asked again in another turn.
-    private static Decision copyAnew(Deliberation d, Rule rule, Upstream source, String reason) {
+    static Decision copyAnew(Deliberation d, Rule rule, Upstream source, String reason) {
         String refusal = Recollection.copyFailedNow(d);
         return refusal == null
                 ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)

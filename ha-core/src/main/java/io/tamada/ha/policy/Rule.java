@@ -43,7 +43,7 @@ public enum Rule {
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
             "released the leader key: the data directory is empty"),
     DATA_UNREADABLE(
-            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "the data directory can't be read: %s"),
+            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "the data directory can't be used: %s"),
     EMPTY_IN_PAUSE(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "running with empty data directory"),
     WIN_BOOTSTRAP(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap a new cluster"),
     BOOTSTRAP(
@@ -52,6 +52,9 @@ public enum Rule {
     BOOTSTRAP_STANDBY_LEADER(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap a new standby leader"),
     POST_BOOTSTRAP(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "running post_bootstrap"),
+    STOP_INTERRUPTED_BOOTSTRAP(
+            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
+            "stopping PostgreSQL: its bootstrap was interrupted and has to be resumed"),
     WAIT_FOR_RECOVERY_END(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
             "waiting for end of recovery after bootstrap"),
@@ -118,6 +121,9 @@ public enum Rule {
     WAIT_FOR_LEADER_CHECKPOINT(
             Topic.DIVERGENCE, "waiting for the checkpoint of %s before pg_rewind"),
     REWIND(Topic.DIVERGENCE, "running pg_rewind: %s"),
+    HALF_REWOUND(
+            Topic.DIVERGENCE,
+            "not starting PostgreSQL: pg_rewind was interrupted and left the data inconsistent"),
     DIVERGED_FOR_GOOD(
             Topic.DIVERGENCE,
             "not following: the data has diverged in a way that only a reinitialize mends: %s"),

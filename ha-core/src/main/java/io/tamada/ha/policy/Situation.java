@@ -58,6 +58,10 @@ public sealed interface Situation {
         if (seen.memory().bootstrap() != Memory.Bootstrap.NONE) {
             return new Bootstrapping(view, seen.memory().bootstrap());
         }
+        if (InterruptedWorkRules.isUnfinishedBootstrap(seen, view)
+                && !(seen.settings().paused() && seen.postgres().isUp())) {
+            return new NoData(view, null);
+        }
         return switch (seen.postgres()) {
             case LocalPostgres.NoData(String problem) -> new NoData(view, problem);
             case LocalPostgres.Stopped stopped -> new Down(view, stopped);

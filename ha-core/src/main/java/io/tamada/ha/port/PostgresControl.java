@@ -1,6 +1,7 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.StorageFault;
@@ -30,6 +31,11 @@ public interface PostgresControl extends AutoCloseable {
     /// now: comes back at once. Null when nothing is known to be missing.
     default @Nullable MissingWal missingWal() {
         return null;
+    }
+
+    /// What the last [#look] found out about the data directory. Returns at once.
+    default DataFacts dataFacts() {
+        return DataFacts.NONE;
     }
 
     /// What is wrong around the server though it may well run, such as a setting that it doesn't

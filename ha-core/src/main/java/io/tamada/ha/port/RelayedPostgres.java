@@ -1,6 +1,7 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.StorageFault;
@@ -33,6 +34,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public @Nullable MissingWal missingWal() {
         return server.missingWal();
+    }
+
+    @Override
+    public DataFacts dataFacts() {
+        return server.dataFacts();
     }
 
     @Override

@@ -131,6 +131,7 @@ final class Observer {
                 world.watchdog().isHealthy(),
                 world.postgres().storageFault(),
                 world.postgres().missingWal(),
+                world.postgres().dataFacts(),
                 pledges.toAnother(),
                 leaving,
                 evidence,

@@ -15,6 +15,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Initialization;
@@ -88,6 +89,7 @@ final class Given {
     private boolean watchdogHealthy = true;
     private @Nullable StorageFault storage;
     private @Nullable MissingWal missingWal;
+    private DataFacts data = DataFacts.NONE;
     private boolean watchdogCanBeHad = true;
     private @Nullable FailsafePromise ping;
     private boolean leaving;
@@ -470,6 +472,11 @@ final class Given {
         return this;
     }
 
+    Given data(DataFacts facts) {
+        data = facts;
+        return this;
+    }
+
     Given watchdogFails() {
         watchdogCanBeHad = false;
         return this;
@@ -621,6 +628,7 @@ final class Given {
                 watchdogHealthy,
                 storage,
                 missingWal,
+                data,
                 ping,
                 leaving,
                 evidence,

@@ -1,0 +1,62 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A bootstrap or a rewind did not finish. The data looks complete, but an ordinary start would
+/// replay past the recovery target or serve a mix of two timelines.
+final class InterruptedWorkRules {
+
+    private static final PostgresTask STOP =
+            new PostgresTask.Stop(
+                    PostgresTask.Stop.Mode.FAST,
+                    false,
+                    Duration.ofSeconds(60),
+                    PostgresTask.Stop.Reason.SHUTDOWN);
+
+    private InterruptedWorkRules() {}
+
+    /// Whether the data is from a bootstrap that has to be resumed. Once the DCS has this system
+    /// identifier, the cluster exists and the data is that of an ordinary member.
+    static boolean isUnfinishedBootstrap(Observation seen, ClusterView view) {
+        SystemId cluster = view.systemId();
+        return seen.data().interrupted() == DataFacts.Interrupted.BOOTSTRAP
+                && (cluster == null || !cluster.equals(seen.postgres().systemId()));
+    }
+
+    /// @return null when no such work stands in the way
+    static @Nullable Decision decide(Deliberation d, ClusterView view) {
+        return switch (d.seen.data().interrupted()) {
+            case NOTHING -> null;
+            case BOOTSTRAP -> stopBootstrap(d, view);
+            case REWIND -> replaceHalfRewound(d, view);
+        };
+    }
+
+    /// The server that an earlier agent started is stopped. The bootstrap race then decides whether
+    /// this member resumes or clones.
+    private static @Nullable Decision stopBootstrap(Deliberation d, ClusterView view) {
+        if (!isUnfinishedBootstrap(d.seen, view) || !d.seen.postgres().isUp() || d.paused()) {
+            return null;
+        }
+        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, STOP);
+    }
+
+    private static Decision replaceHalfRewound(Deliberation d, ClusterView view) {
+        if (d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START)) {
+            return d.release(Rule.RELEASE_CANNOT_START, null);
+        }
+        Upstream source = Upstreams.authority(d, view, view.leaderName());
+        boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
+        if (available && !d.paused() && Alarm.mayCloneAfterFailure(d.seen)) {
+            return RewindRules.copyAnew(
+                    d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
+        }
+        return d.holdFor(Duration.ofSeconds(1), Rule.HALF_REWOUND);
+    }
+}

@@ -1,0 +1,102 @@
+package io.tamada.pg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Data of a real server that is not the agent's to delete, move or start.
+@Tag("integration")
+class KeptDataTest extends ServerFixture {
+
+    @Test
+    void aDirectoryThatPgUpgradeHasLeftIsNeitherClonedOverNorMovedAside() throws IOException {
+        TestServer primary = server("one");
+        TestServer old = server("two");
+        primary.bootstrap(old);
+        old.succeed(FAST);
+        Path renamed =
+                Files.move(
+                        old.data().resolve("global/pg_control"),
+                        old.data().resolve("global/pg_control.old"));
+        old.restartAgent();
+
+        assertThat(((LocalPostgres.NoData) old.look()).problem()).contains("pg_upgrade --link");
+        assertThat(old.run(new PostgresTask.Clone(primary.upstream(), false)))
+                .isInstanceOf(TaskResult.Failed.class);
+        assertThat(old.run(new PostgresTask.Initialize())).isInstanceOf(TaskResult.Failed.class);
+        old.succeed(new PostgresTask.DiscardBootstrap());
+        assertThat(renamed).exists();
+
+        old.succeed(new PostgresTask.Reinitialize(primary.upstream(), false));
+        assertThat(renamed).doesNotExist();
+    }
+
+    @Test
+    void aReinitKeepsWalAndTablespacesOnTheirVolumes() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        Path space = Files.createDirectory(folder.resolve("space"));
+        Path moved = folder.resolve("moved space");
+        primary.bootstrap();
+        primary.sql("CREATE TABLESPACE s LOCATION '" + space + "'");
+        primary.sql("CREATE TABLE public.t TABLESPACE s AS SELECT 7 AS x");
+        standby.section.put(
+                "basebackup", List.of("no-sync", "tablespace-mapping=" + space + "=" + moved));
+        standby.restartAgent();
+        standby.succeed(new PostgresTask.Clone(primary.upstream(), false));
+        Path link = standby.data().resolve("pg_wal");
+        Files.createSymbolicLink(link, Files.move(link, folder.resolve("wal")));
+        standby.section.put("basebackup", List.of("no-sync"));
+        standby.restartAgent();
+
+        standby.succeed(new PostgresTask.Reinitialize(primary.upstream(), false));
+        standby.succeed(
+                new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
+
+        assertThat(Files.readSymbolicLink(link)).isEqualTo(folder.resolve("wal"));
+        assertThat(
+                        standby.sql(
+                                "SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE spcname = 's'"))
+                .isEqualTo(moved.toString());
+        assertThat(standby.sql("SELECT x FROM public.t")).isEqualTo("7");
+    }
+
+    @Test
+    void aPointInTimeRecoveryPreparedByHandIsNotStartedAsAStandby() throws IOException {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.succeed(FAST);
+        Path auto = server.data().resolve("postgresql.auto.conf");
+        Files.writeString(auto, "recovery_target_name = 'before'\n", StandardOpenOption.APPEND);
+        Files.createFile(server.data().resolve("recovery.signal"));
+
+        TaskResult result =
+                server.run(
+                        new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+
+        assertThat(((TaskResult.Failed) result).problem())
+                .contains("point-in-time", "recovery_target_name");
+        assertThat(auto).content().contains("'before'");
+    }
+
+    /// Kubernetes does that to a volume with `fsGroup`.
+    @Test
+    void aDirectoryThatBecameGroupWritableStarts() throws IOException {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.succeed(FAST);
+        Files.setAttribute(server.data(), "unix:mode", 02770);
+
+        server.succeed(new PostgresTask.StartPrimary(TestServer.PATIENCE));
+    }
+}
