@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,13 +13,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries logical replication slots from the leader to this standby: their state files, while the
@@ -26,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class LogicalSlotCopy {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
-    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     /// @param states slot name to the content of its state file
-    record Fetched(Map<String, byte[]> states, @Nullable String problem) {}
+    /// @param oldest the oldest WAL position that one of them needs; null without states
+    record Fetched(Map<String, byte[]> states, @Nullable Lsn oldest, @Nullable String problem) {}
 
     Fetched fetch(Site site, Upstream leader, Set<String> names) {
         ServerAddress address = RecoverySettings.address(leader, site.settings);
@@ -40,13 +39,13 @@ final class LogicalSlotCopy {
                         .map(Sql::literal)
                         .collect(Collectors.joining(", "));
         if (address == null || list.isEmpty()) {
-            return new Fetched(states, "there is no leader to copy slots from");
+            return new Fetched(states, null, "there is no leader to copy slots from");
         }
         // Those that PostgreSQL carries by itself are left to it.
         String others = site.data.version().atLeast(170_000) ? " AND NOT failover" : "";
         String sql =
                 "SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state') AS state,"
-                        + " pg_walfile_name(restart_lsn) AS needs"
+                        + " restart_lsn::text AS needs"
                         + " FROM pg_replication_slots WHERE NOT pg_is_in_recovery() AND slot_type = 'logical'"
                         + " AND NOT temporary AND slot_name IN ("
                         + list
@@ -55,51 +54,38 @@ final class LogicalSlotCopy {
         try (Connection connection = Sql.open(SourceCheck.target(site, address));
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
-            String oldest = oldestSegment(site);
+            Lsn oldest = null;
             while (rows.next()) {
-                String needed = rows.getString("needs");
-                if (needed != null && segment(needed).compareTo(oldest) >= 0) {
+                Lsn needed = SqlProbe.lsn(rows, "needs");
+                if (needed != null) {
                     states.put(rows.getString("slot_name"), rows.getBytes("state"));
+                    oldest = oldest == null || needed.isBefore(oldest) ? needed : oldest;
                 }
             }
-            return new Fetched(states, null);
-        } catch (IOException e) {
-            return new Fetched(states, "the WAL that is here can't be told: " + e);
+            return new Fetched(states, oldest, null);
         } catch (SQLException e) {
             return new Fetched(
                     states,
+                    null,
                     "slots can't be read from " + address.urlForm() + ": " + Sql.problem(e));
         }
     }
 
-    /// From where on this server has the WAL, whatever the timeline. A slot that needs older WAL
-    /// waits until its consumer has gone on.
-    private static String oldestSegment(Site site) throws IOException {
-        try (Stream<Path> files = Files.list(site.data.walDirectory())) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> SEGMENT.matcher(name).matches())
-                    .map(LogicalSlotCopy::segment)
-                    .min(Comparator.naturalOrder())
-                    .orElseThrow(() -> new IOException("there is none"));
-        }
-    }
-
-    /// The name without the timeline.
-    private static String segment(String fileName) {
-        return fileName.substring(8);
-    }
-
     /// Null when all are in place, else why not.
-    @Nullable String install(Site site, Map<String, byte[]> states) {
+    @Nullable String install(Site site, Map<String, byte[]> states, SlotWal wal)
+            throws InterruptedException {
         Path slots = site.data.file("pg_replslot");
         try {
+            // The shutdown has made a restart point, which removes old WAL.
+            wal.download();
+            wal.install();
             for (Map.Entry<String, byte[]> e : states.entrySet()) {
                 install(slots, e.getKey(), e.getValue());
             }
             AtomicFile.sync(slots);
             return null;
-        } catch (IOException e) {
-            return "a slot's state can't be written: " + e;
+        } catch (IOException | SQLException e) {
+            return "the slots can't be installed: " + e;
         }
     }
 

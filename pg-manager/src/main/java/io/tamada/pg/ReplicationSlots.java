@@ -98,7 +98,8 @@ final class ReplicationSlots {
             if (!matches(wanted.definition(), slot)) {
                 return "it is of another kind than wanted";
             }
-            if (slot.lost() && !plan.keepUnknown()) {
+            // A consumer would not notice that its logical slot on the primary is a new one.
+            if (slot.lost() && !plan.keepUnknown() && (standby || !slot.logical())) {
                 return "the WAL it needs is gone";
             }
             boolean physical = wanted.definition() instanceof SlotDefinition.Physical;
@@ -138,7 +139,7 @@ final class ReplicationSlots {
                 SlotDefinition.Logical wanted,
                 @Nullable SlotFacts slot,
                 @Nullable Lsn position) {
-            boolean create = slot == null && !standby;
+            boolean create = slot == null && !standby && position == null;
             boolean follow =
                     slot != null
                             && standby

@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
@@ -7,7 +8,10 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.TimeSource;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's long work, put together from what each part can do.
@@ -240,14 +244,33 @@ final class Tasks {
             TaskProgress progress,
             long fence)
             throws InterruptedException {
-        Upstream upstream = memory.upstream;
         LogicalSlotCopy.Fetched fetched = logicalSlots.fetch(site, leader, names);
         if (fetched.problem() != null) {
             return new TaskResult.Failed(fetched.problem(), true);
         }
-        if (fetched.states().isEmpty()) {
+        ServerAddress address = RecoverySettings.address(leader, site.settings);
+        Lsn oldest = fetched.oldest();
+        if (address == null || oldest == null) {
             return TaskResult.success();
         }
+        try (SlotWal wal = new SlotWal(site, address, oldest)) {
+            wal.download();
+            return restartWithSlots(site, leader, fetched.states(), wal, progress, fence);
+        } catch (IOException | SQLException e) {
+            return new TaskResult.Failed(
+                    "the WAL that the slots need can't be copied: " + e.getMessage(), true);
+        }
+    }
+
+    private TaskResult restartWithSlots(
+            Site site,
+            Upstream leader,
+            Map<String, byte[]> states,
+            SlotWal wal,
+            TaskProgress progress,
+            long fence)
+            throws InterruptedException {
+        Upstream upstream = memory.upstream;
         TaskResult stopped =
                 stop.stop(
                         site,
@@ -260,8 +283,8 @@ final class Tasks {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        slotProof.copied(fetched.states().keySet());
-        String problem = logicalSlots.install(site, fetched.states());
+        slotProof.copied(states.keySet());
+        String problem = logicalSlots.install(site, states, wal);
         ServerStart.Mode mode =
                 new ServerStart.Mode.Standby(upstream != null ? upstream : leader, memory.leading);
         TaskResult started = start.start(site, mode, site.settings.startTimeout, fence);

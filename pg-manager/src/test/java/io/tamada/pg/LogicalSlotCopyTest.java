@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,9 @@ class LogicalSlotCopyTest extends ServerFixture {
         leader = server("one", parameters);
         standby = server("two", parameters);
         leader.bootstrap();
+        leader.sql("CREATE TABLE public.t (x int)");
         leader.sql(CREATE);
+        leader.sql("INSERT INTO public.t SELECT generate_series(1, 100)");
         newSegments();
         standby.cloneAndStart(leader);
     }
@@ -54,14 +58,45 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void itIsCopiedWhenTheWalItNeedsIsThere() {
+    void itIsCopiedWithTheWalItNeedsAndYieldsEveryChangeAfterAPromotion() {
         copy();
-        assertThat(slots()).isEmpty();
+        standby.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
 
-        leader.sql("SELECT pg_drop_replication_slot('events')");
-        leader.sql(CREATE);
-        copy();
-        assertThat(slots()).containsExactly("events");
+        assertThat(
+                        standby.sql(
+                                "SELECT count(*) FROM pg_logical_slot_peek_changes('events', null, null) WHERE data ~ 'INSERT'"))
+                .isEqualTo("100");
+    }
+
+    @Test
+    void thePrimaryNeverReplacesASlotThatHadAPosition() {
+        Assumptions.assumeTrue(
+                leader.primary().server().version() >= 130_000, "older servers invalidate no slot");
+        leader.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '16MB'");
+        leader.sql("SELECT pg_reload_conf()");
+        leader.await(
+                "the invalidation",
+                _ -> {
+                    leader.sql("CHECKPOINT");
+                    return Objects.requireNonNull(leader.primary().server().slots().get("events"))
+                            .lost();
+                });
+        SlotPlan.Wanted wanted =
+                new SlotPlan.Wanted(
+                        new SlotDefinition.Logical("postgres", "test_decoding", null),
+                        Lsn.of(1),
+                        true);
+        PostgresOrder order =
+                new PostgresOrder.SyncSlots(
+                        new SlotPlan(
+                                Map.of("events", wanted, "gone", wanted), List.of(), false, true));
+
+        assertThat(leader.apply(order)).isEqualTo(OrderResult.DONE);
+
+        assertThat(
+                        leader.sql(
+                                "SELECT string_agg(slot_name || ' ' || wal_status, ',') FROM pg_replication_slots WHERE slot_type = 'logical'"))
+                .isEqualTo("events lost");
     }
 
     @Test

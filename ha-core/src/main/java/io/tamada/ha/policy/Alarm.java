@@ -52,6 +52,9 @@ public final class Alarm {
             return diverged;
         }
         String server = ofServer(seen.postgres());
+        if (server == null) {
+            server = LostSlots.alarm(seen);
+        }
         return server != null ? server : ofMissingWal(seen, memory.clonedForWalNanos());
     }
 

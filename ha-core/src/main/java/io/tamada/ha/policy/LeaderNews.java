@@ -135,7 +135,9 @@ final class LeaderNews {
             return null;
         }
         if (server.version() < 110_000) {
-            return new ClusterStatus(position, view.status().slots(), view.status().retainSlots());
+            Map<String, Lsn> known = new TreeMap<>();
+            LostSlots.mark(d, view, server, known);
+            return new ClusterStatus(position, known, view.status().retainSlots());
         }
         Map<String, Lsn> slots = new TreeMap<>();
         server.slots()
@@ -144,6 +146,7 @@ final class LeaderNews {
                         slots.put(name, facts.position());
                     }
                 });
+        LostSlots.mark(d, view, server, slots);
         slots.put(SlotNames.of(d.me()), position);
         return new ClusterStatus(position, slots, retained(d, view));
     }

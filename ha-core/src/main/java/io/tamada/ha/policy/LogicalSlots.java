@@ -2,6 +2,7 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
@@ -10,6 +11,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// them: they are copied from the leader, which takes a restart.
 final class LogicalSlots {
 
-    /// How long after one copy the next may come, so that a slot that can't be kept does not
-    /// restart the server again and again.
-    private static final Duration PAUSE = Duration.ofMinutes(5);
+    /// The longest pause between two copies of a slot that does not stay usable.
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
     private LogicalSlots() {}
 
@@ -38,17 +39,38 @@ final class LogicalSlots {
         if (missing.isEmpty()) {
             return null;
         }
-        Long last = d.memory.slotsCopiedAtNanos;
-        if (last != null && !d.longAgo(last, PAUSE)) {
-            d.because("logical slots " + missing + " are missing, and were copied a while ago");
+        SlotCopy attempt = attempt(d, missing, standby.server().postmasterStart());
+        SlotCopy last = d.memory.slotCopy;
+        if (last != null && !d.longAgo(last.atNanos(), pause(d, attempt))) {
+            d.because(
+                    "logical slots "
+                            + missing
+                            + " are missing; the next attempt to copy them is not due yet");
             return null;
         }
-        d.memory.slotsCopiedAtNanos = d.seen.now();
+        d.memory.slotCopy = attempt;
         return d.begin(
                 Rule.COPY_LOGICAL_SLOTS,
                 new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing),
                 missing,
                 leader.name());
+    }
+
+    private static SlotCopy attempt(Deliberation d, Set<String> missing, Instant postmasterStart) {
+        SlotCopy last = d.memory.slotCopy;
+        if (last == null || d.longAgo(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
+            return new SlotCopy(missing, d.seen.now(), postmasterStart, 0);
+        }
+        Set<String> all = new TreeSet<>(last.slots());
+        boolean anyNew = all.addAll(missing);
+        int restarts = last.restarts() + (last.postmasterStart().equals(postmasterStart) ? 0 : 1);
+        return new SlotCopy(all, d.seen.now(), postmasterStart, anyNew ? 0 : restarts);
+    }
+
+    /// One cycle. Only repeated restarts for the same slots make it longer.
+    private static Duration pause(Deliberation d, SlotCopy attempt) {
+        long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
+        return Deliberation.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
 
     /// A copy is as good as the leader's slot only once the leader keeps for this standby what the
@@ -99,6 +121,7 @@ final class LogicalSlots {
             boolean usable = here != null && !here.lost();
             if (e.getValue().definition() instanceof SlotDefinition.Logical
                     && e.getValue().position() != null
+                    && !Lsn.ZERO.equals(e.getValue().position())
                     && !usable) {
                 names.add(e.getKey());
             }

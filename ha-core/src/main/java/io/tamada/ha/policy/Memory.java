@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param scheduledRestart a restart to come
 /// @param sync confirmations of standbys
 /// @param slotsSeen slot name of a member to when it was last seen, elapsed nanoseconds
-/// @param slotsCopiedAtNanos when logical slots were last copied from the leader; null for never
+/// @param slotCopy the last attempt to copy logical slots; null for none
 /// @param clonedForWalNanos when the data was last copied anew because WAL was missing; null for
 ///   never
 /// @param consentUntilNanos the others let us lead until then without the store; 0 for never
@@ -76,7 +76,7 @@ public record Memory(
         @Nullable ScheduledRestart scheduledRestart,
         SyncMemory sync,
         Map<String, Long> slotsSeen,
-        @Nullable Long slotsCopiedAtNanos,
+        @Nullable SlotCopy slotCopy,
         @Nullable Long clonedForWalNanos,
         long consentUntilNanos,
         long consentAskedNanos,
@@ -137,7 +137,7 @@ public record Memory(
         d.scheduledRestart = scheduledRestart;
         d.sync = sync;
         d.slotsSeen = slotsSeen;
-        d.slotsCopiedAtNanos = slotsCopiedAtNanos;
+        d.slotCopy = slotCopy;
         d.clonedForWalNanos = clonedForWalNanos;
         d.consentUntilNanos = consentUntilNanos;
         d.consentAskedNanos = consentAskedNanos;
@@ -174,7 +174,7 @@ public record Memory(
         @Nullable ScheduledRestart scheduledRestart;
         SyncMemory sync = SyncMemory.UNKNOWN;
         Map<String, Long> slotsSeen = Map.of();
-        @Nullable Long slotsCopiedAtNanos;
+        @Nullable SlotCopy slotCopy;
         @Nullable Long clonedForWalNanos;
         long consentUntilNanos;
         long consentAskedNanos;
@@ -209,7 +209,7 @@ public record Memory(
                     scheduledRestart,
                     sync,
                     slotsSeen,
-                    slotsCopiedAtNanos,
+                    slotCopy,
                     clonedForWalNanos,
                     consentUntilNanos,
                     consentAskedNanos,

@@ -56,8 +56,13 @@ final class SlotPlanner {
         if (!noFailover) {
             permanent(d, view, leads, version, wanted);
         }
+        List<SlotDefinition.Matcher> ignored = ignored(d);
+        for (String lost : LostSlots.kept(d.seen, view)) {
+            wanted.remove(lost);
+            ignored.add(new SlotDefinition.Matcher(lost, null, null, null));
+        }
         boolean clean = leads || !view.isLeaderless();
-        return new SlotPlan(wanted, ignored(d), d.paused(), clean);
+        return new SlotPlan(wanted, ignored, d.paused(), clean);
     }
 
     /// Where slots have been switched off, those that are left would hold back WAL for ever.
@@ -108,8 +113,7 @@ final class SlotPlanner {
             boolean leads,
             int version,
             Map<String, SlotPlan.Wanted> wanted) {
-        boolean chain = chainToPrimary(d, view);
-        boolean physicalOnly = d.standbyCluster() || !chain;
+        boolean physicalOnly = d.standbyCluster() || (!leads && !chainToPrimary(d, view));
         String own = SlotNames.of(d.me());
         String kind = d.standbyCluster() ? "standby" : "primary";
         new TreeMap<>(d.seen.settings().permanentSlots())
@@ -121,12 +125,30 @@ final class SlotPlanner {
                                 case SlotDefinition.Logical _ ->
                                         !physicalOnly && (version >= 110_000 || leads);
                             };
-                    if (fits && possible && !name.equals(own)) {
+                    if (!fits || !possible || name.equals(own)) {
+                        return;
+                    }
+                    if (leads && slot instanceof SlotDefinition.Logical) {
+                        logicalOnPrimary(d, name, slot, wanted);
+                    } else {
                         wanted.putIfAbsent(
                                 name,
                                 new SlotPlan.Wanted(slot, view.status().slots().get(name), leads));
                     }
                 });
+    }
+
+    /// Only a slot without a position is created. An invalidated one is not wanted: it is dropped
+    /// first, unless [LostSlots] keeps it.
+    private static void logicalOnPrimary(
+            Deliberation d, String name, SlotDefinition slot, Map<String, SlotPlan.Wanted> wanted) {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        SlotFacts local = server == null ? null : server.slots().get(name);
+        if (local == null || !isOfKind(slot, local)) {
+            wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, null, true));
+        } else if (!local.lost()) {
+            wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, local.position(), true));
+        }
     }
 
     /// My WAL comes from the primary by streaming all the way.
@@ -181,7 +203,7 @@ final class SlotPlanner {
                 || !isBehind(facts.position(), wanted.position());
     }
 
-    private static boolean isOfKind(SlotDefinition wanted, SlotFacts facts) {
+    static boolean isOfKind(SlotDefinition wanted, SlotFacts facts) {
         return switch (wanted) {
             case SlotDefinition.Physical _ -> !facts.logical();
             case SlotDefinition.Logical(String database, String plugin, _) ->

@@ -21,7 +21,8 @@ public record SlotPlan(
         boolean cleanXmin) {
 
     /// @param definition physical or logical
-    /// @param position where to advance an inactive slot to; null when unknown
+    /// @param position where to advance an inactive slot to; null when unknown. A logical slot that
+    ///   has a position is never created from scratch
     /// @param expectedActive a consumer is to be connected, so the slot advances by itself
     public record Wanted(
             SlotDefinition definition, @Nullable Lsn position, boolean expectedActive) {}

@@ -69,8 +69,8 @@ class FollowerRulesTest {
                 .begins(
                         Rule.COPY_LOGICAL_SLOTS,
                         new PostgresTask.CopyLogicalSlots(upstreamOf("b"), Set.of("cdc")));
-        turn.after().turn().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("copied a while ago");
-        turn.after().later(Duration.ofMinutes(5)).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+        turn.after().turn().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("not due yet");
+        turn.after().later(Duration.ofSeconds(10)).turn().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     private static Given copied(boolean unproven) {
