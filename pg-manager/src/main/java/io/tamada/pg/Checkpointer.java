@@ -1,7 +1,9 @@
 package io.tamada.pg;
 
+import io.tamada.pg.process.OsProcess;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /// The process of a server that lets its sessions know whether commits wait for standbys at all.
 ///
@@ -10,17 +12,25 @@ import java.sql.SQLException;
 /// `synchronous_standby_names` has its new value and the standbys are shown as synchronous.
 final class Checkpointer {
 
-    /// Where it rests, after it has read what there is to read.
+    /// It has read the configuration at the start of the server or of a completed checkpoint.
+    private static final String HAS_READ =
+            """
+            SELECT pg_conf_load_time() <= pg_postmaster_start_time()
+              OR (NOT pg_is_in_recovery() AND pg_conf_load_time() < checkpoint_time) FROM pg_control_checkpoint()\
+            """;
+
+    /// It sleeps at these two places right after it has read the configuration. Before PostgreSQL
+    /// 15 the second has no wait event.
     private static final String RESTS =
-            "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
-                    + " AND wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay')";
+            """
+            SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'
+              AND (wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay')
+                OR (wait_event IS NULL AND current_setting('server_version_num')::int < 150000))\
+            """;
 
-    private static final int SHOWS_ITS_RESTS = 15;
-
-    /// The server was without names, and the checkpointer was not seen at rest with any since.
-    /// Names that a server has when it is first met are taken as heeded: to doubt them would empty
-    /// `/sync` whenever an agent is restarted beside a busy primary.
-    private volatile boolean behind;
+    /// It has not been seen to have read any names since the server was without them, or since this
+    /// agent started.
+    private volatile boolean behind = true;
 
     /// A server is started: all its processes begin with these names.
     void startsWith(String names) {
@@ -40,12 +50,32 @@ final class Checkpointer {
         return behind && !names.isEmpty();
     }
 
-    /// Asks whether it has read the names that a session has shown; older servers don't tell.
-    boolean hasCaughtUp(Connection connection) throws SQLException {
-        boolean rests =
-                connection.getMetaData().getDatabaseMajorVersion() < SHOWS_ITS_RESTS
-                        || !"0".equals(Sql.one(connection, RESTS));
-        behind = !rests;
-        return rests;
+    /// Checks whether it has read the names that a session has shown.
+    boolean hasCaughtUp(Site site, Connection connection) throws SQLException {
+        boolean caughtUp = "t".equals(Sql.one(connection, HAS_READ)) || rests(site, connection);
+        behind = !caughtUp;
+        return caughtUp;
+    }
+
+    private static boolean rests(Site site, Connection connection) throws SQLException {
+        OsProcess process =
+                site.data.version().atLeast(100_000) ? byWaitEvent(connection) : byTitle(site);
+        // With a child it waits for archive_cleanup_command.
+        return process != null && process.isSleeping() && process.children().isEmpty();
+    }
+
+    private static @Nullable OsProcess byWaitEvent(Connection connection) throws SQLException {
+        String pid = Sql.one(connection, RESTS);
+        return pid == null ? null : OsProcess.of(Long.parseLong(pid));
+    }
+
+    private static @Nullable OsProcess byTitle(Site site) {
+        Postmaster.Running server = site.postmaster.find();
+        return server == null
+                ? null
+                : server.process().children().stream()
+                        .filter(child -> child.title().endsWith("checkpointer process"))
+                        .findFirst()
+                        .orElse(null);
     }
 }

@@ -1,7 +1,6 @@
 package io.tamada.pg;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -216,7 +215,7 @@ final class ConfigFiles {
             mark("standby.signal", recovery != null && standby);
             mark("recovery.signal", recovery != null && !standby);
             if (recovery != null) {
-                removeFromAutoConf();
+                new AutoConf(data).remove(RecoverySettings.NAMES);
             }
             return;
         }
@@ -248,27 +247,6 @@ final class ConfigFiles {
             }
         } else if (!Files.exists(data.file(name))) {
             AtomicFile.write(data.file(name), "", AtomicFile.permissionsIn(data.root()));
-        }
-    }
-
-    /// `ALTER SYSTEM`, and tools that write there, would win over our recovery settings.
-    private void removeFromAutoConf() throws IOException {
-        Path auto = data.file("postgresql.auto.conf");
-        if (!Files.exists(auto)) {
-            return;
-        }
-        // Read and written like this, every byte of other lines stays what it is.
-        String before = Files.readString(auto, StandardCharsets.ISO_8859_1);
-        List<String> kept = new ArrayList<>();
-        for (String line : before.lines().toList()) {
-            int equals = line.indexOf('=');
-            if (equals < 0 || !RecoverySettings.NAMES.contains(line.substring(0, equals).strip())) {
-                kept.add(line);
-            }
-        }
-        if (kept.size() < before.lines().count()) {
-            String after = String.join("\n", kept) + "\n";
-            AtomicFile.write(auto, after.getBytes(StandardCharsets.ISO_8859_1), permissions(auto));
         }
     }
 

@@ -61,6 +61,7 @@ final class Configuration {
                 parameters = parameters.withoutHotStandby();
             }
             site.files.writeRecoveryMarks(recovery, standby, version);
+            removeSyncOverride(site);
             writeAll(site, role, parameters, recovery);
             isToStartWith(parameters);
             return parameters;
@@ -101,9 +102,22 @@ final class Configuration {
         if (recovery != null && !recovery.passfile().isEmpty()) {
             Pgpass.write(site.settings.pgpass, recovery.passfile());
         }
+        if (recovery != null) {
+            removeSyncOverride(site);
+        }
         isToBeRead(site.files.writeConf(parameters, recovery, site.version()));
+        memory.primaryConninfo =
+                recovery == null ? null : recovery.parameters().get("primary_conninfo");
         isToBeRead(site.files.writeHba(site.settings.hba.replacing(role), parameters));
         isToBeRead(site.files.writeIdent(site.settings.ident.replacing(role), parameters));
+    }
+
+    /// On a running primary this waits for the policy's order. The policy has to see the override
+    /// first, because the standbys in `/sync` may lack what was committed under it.
+    private void removeSyncOverride(Site site) throws IOException {
+        if (memory.cluster.replication().isSynchronous()) {
+            isToBeRead(site.autoConf.remove(SyncSetting.NAME));
+        }
     }
 
     /// Remembered until the server was told: what comes in between must not make it forgotten.
@@ -115,7 +129,7 @@ final class Configuration {
 
     private Parameters parameters(Site site, MemberRole role, boolean standby)
             throws InterruptedException {
-        adoptSynchronousNames(site);
+        String names = SyncSetting.wanted(site, memory, standby);
         ControlFile.Read control = standby ? site.control.readAll(CONTROL_WAIT) : null;
         Parameters parameters =
                 site.trial.of(
@@ -124,7 +138,7 @@ final class Configuration {
                                 new Parameters.Circumstances(
                                         site.version(),
                                         role,
-                                        memory.synchronousNames,
+                                        names,
                                         memory.feedbackNeeded,
                                         control == null ? null : control.values())));
         List<String> found = new ArrayList<>(parameters.problems());
@@ -174,17 +188,6 @@ final class Configuration {
         }
         obstacle = found;
         return found;
-    }
-
-    /// What an earlier agent wrote by the policy's order stays until something else is ordered: a
-    /// primary that starts again must not acknowledge more easily than before.
-    private void adoptSynchronousNames(Site site) {
-        boolean synchronous =
-                !(memory.cluster.replication() instanceof ReplicationMode.Asynchronous);
-        if (memory.synchronousNames == null && (synchronous || !memory.configured)) {
-            String written = site.files.written(Parameters.SYNCHRONOUS_STANDBY_NAMES);
-            memory.synchronousNames = written == null && synchronous ? "" : written;
-        }
     }
 
     OrderResult configure(Site site, ClusterSettings cluster, Deadline by)
@@ -353,7 +356,7 @@ final class Configuration {
             }
             Parameters parameters = parameters(site, role, true);
             if (version.atLeast(120_000)) {
-                // A standby that somebody else has set up may have its source in a file that wins.
+                isToBeRead(site.autoConf.setsAny(RecoverySettings.NAMES));
                 site.files.writeRecoveryMarks(recovery, true, version);
             }
             writeAll(site, role, parameters, recovery);
@@ -455,11 +458,15 @@ final class Configuration {
         try (Connection connection = Sql.open(site.local())) {
             Parameters parameters = parameters(site, role, standby);
             writeAll(site, role, parameters, standby ? presentRecovery(site) : null);
+            removeSyncOverride(site);
             String names =
                     parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
             boolean changes = !names.equals(synchronousNames(connection));
-            // A promotion doesn't wait: the next look tells.
-            Deadline heeded = by.within(changes && !standby ? RELOAD_WAIT : Duration.ZERO);
+            // A standby is about to be promoted, and its first commit has to wait already.
+            boolean promotes =
+                    standby && memory.cluster.replication().isSynchronous() && !ordered.isEmpty();
+            Deadline heeded =
+                    by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
             if (changes) {
                 reload(site, connection, by);
                 if (!standby && !names.isEmpty()) {
@@ -467,11 +474,11 @@ final class Configuration {
                 }
                 if (!names.equals(synchronousNames(connection))) {
                     return new OrderResult.Failed(
-                            "synchronous_standby_names is not in force: "
-                                    + "is it set by ALTER SYSTEM or in an included file?");
+                            "synchronous_standby_names is overridden by "
+                                    + SyncSetting.source(connection));
                 }
             }
-            return commitsWait(connection, names, heeded) || standby
+            return commitsWait(site, connection, names, heeded) || (standby && !promotes)
                     ? OrderResult.DONE
                     : new OrderResult.Failed(
                             "synchronous_standby_names is in force when the present checkpoint is over");
@@ -479,17 +486,16 @@ final class Configuration {
     }
 
     private String synchronousNames(Connection connection) throws SQLException {
-        String query = "SELECT current_setting('synchronous_standby_names')";
-        String names = String.valueOf(Sql.one(connection, query));
+        String names = SyncSetting.inForce(connection);
         memory.checkpointer.sessionHas(names);
         return names;
     }
 
     /// Waits, bounded, until commits wait for the standbys that were ordered.
-    private boolean commitsWait(Connection connection, String names, Deadline by)
+    private boolean commitsWait(Site site, Connection connection, String names, Deadline by)
             throws SQLException, InterruptedException {
         Checkpointer checkpointer = memory.checkpointer;
-        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(connection)) {
+        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(site, connection)) {
             if (by.hasPassed()) {
                 return false;
             }

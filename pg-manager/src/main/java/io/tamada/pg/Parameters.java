@@ -70,10 +70,8 @@ record Parameters(Map<String, String> values, PendingRestart raised, List<String
             p.computeIfPresent(file, (_, path) -> settings.configDir.resolve(path).toString());
         }
         if (now.synchronousNames() != null) {
-            p.remove(SYNCHRONOUS_STANDBY_NAMES);
-            if (!now.synchronousNames().isEmpty()) {
-                p.put(SYNCHRONOUS_STANDBY_NAMES, now.synchronousNames());
-            }
+            // Also when it is empty: an included file may have another value.
+            p.put(SYNCHRONOUS_STANDBY_NAMES, now.synchronousNames());
         }
         if (now.feedbackNeeded()) {
             p.put("hot_standby_feedback", "on");

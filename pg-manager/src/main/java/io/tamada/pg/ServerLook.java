@@ -237,7 +237,7 @@ final class ServerLook {
             return names;
         }
         try (Connection connection = Sql.open(site.local())) {
-            return memory.checkpointer.hasCaughtUp(connection) ? names : "";
+            return memory.checkpointer.hasCaughtUp(site, connection) ? names : "";
         } catch (SQLException e) {
             // The next look asks again.
             return "";
@@ -253,7 +253,12 @@ final class ServerLook {
                 upstream == null || RecoverySettings.address(upstream, site.settings) != null;
         if (primaryConninfo(site, facts).isEmpty() && streamsFromNobody) {
             upstream = Upstream.none();
+        } else if (isOverridden(site, facts)) {
+            // The policy then orders the source again, which restores the settings.
+            upstream = null;
         }
+        // Checked now, so that a promotion need not wait for it.
+        String _ = heeded(site, facts.synchronousStandbyNames());
         return new LocalPostgres.Standby(
                 server(facts, standbyTimeline(site, facts)),
                 facts.received(),
@@ -265,6 +270,18 @@ final class ServerLook {
                         : restoresFromArchive(site, facts) ? "in archive recovery" : null,
                 upstream,
                 receiver == null ? null : receiver.sourceEnd());
+    }
+
+    /// Whether somebody else has changed a parameter that the agent owns on a standby.
+    private boolean isOverridden(Site site, SqlProbe.Facts facts) {
+        String written = memory.primaryConninfo;
+        return (facts.version() >= 130_000
+                        && written != null
+                        && !written.equals(facts.primaryConninfo()))
+                || (facts.version() >= 120_000
+                        && (site.autoConf.setsAny(RecoverySettings.NAMES)
+                                || (memory.cluster.replication().isSynchronous()
+                                        && site.autoConf.setsAny(SyncSetting.NAME))));
     }
 
     /// Before PostgreSQL 12 recovery settings are no parameters that could be asked for.

@@ -26,6 +26,9 @@ final class ServerMemory {
 
     volatile boolean leading;
 
+    /// The `primary_conninfo` that was last written; null for none.
+    volatile @Nullable String primaryConninfo;
+
     /// What the policy ordered; null when the user's own value counts.
     volatile @Nullable String synchronousNames;
 

@@ -26,6 +26,7 @@ final class Site {
     final Postmaster postmaster;
     final ConfigFiles files;
     final IntentFile intents;
+    final AutoConf autoConf;
     final ParameterTrial trial;
 
     Site(PostgresSettings settings, CommandRunner runner) {
@@ -38,6 +39,7 @@ final class Site {
         postmaster = new Postmaster(data, binaries.name("postgres"));
         files = new ConfigFiles(settings, data);
         intents = new IntentFile(data, settings.pgpass);
+        autoConf = new AutoConf(data);
     }
 
     /// The version whose rules count: that of the programs if they fit the data, else that of the

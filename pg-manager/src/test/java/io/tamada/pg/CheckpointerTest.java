@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,9 +73,7 @@ class CheckpointerTest {
 
     private void promoteDuringACheckpoint() {
         one.bootstrap(two);
-        Assumptions.assumeTrue(
-                one.primary().server().version() >= 150_000,
-                "older servers don't show what their checkpointer does");
+
         one.sql("CHECKPOINT");
         two.await(
                 "the checkpoint",

@@ -274,17 +274,18 @@ class ReplicaMethodsTest {
             source.sql("CREATE TABLE public." + name + " TABLESPACE " + name + " AS SELECT 7 AS x");
             mappings.add(Map.of("tablespace-mapping", space + "=" + folder.resolve(name + "2")));
         }
+        String left = "PG_" + new DataDirectory(source.data()).version().majorText() + "_1";
         // What the program leaves of itself when the source goes away.
         String broken =
                 script(
                         "pg_basebackup",
                         """
                         test -e '%1$s/tried' && exec '%2$s/pg_basebackup' "$@"
-                        mkdir -p '%1$s/first2/PG_15'
-                        touch '%1$s/first2/PG_15/half' '%1$s/tried'
+                        mkdir -p '%1$s/first2/%3$s'
+                        touch '%1$s/first2/%3$s/half' '%1$s/tried'
                         exit 1
                         """
-                                .formatted(folder, programs));
+                                .formatted(folder, programs, left));
         use(
                 Map.of(
                         "bin_dir",
@@ -296,7 +297,7 @@ class ReplicaMethodsTest {
 
         replica.cloneAndStart(source);
 
-        assertThat(folder.resolve("first2/PG_15")).doesNotExist();
+        assertThat(folder.resolve("first2").resolve(left)).doesNotExist();
         assertThat(replica.sql("SELECT x FROM public.first")).isEqualTo("7");
         assertThat(replica.sql("SELECT x FROM public.second")).isEqualTo("7");
         assertThat(folder.resolve("second2")).isNotEmptyDirectory();

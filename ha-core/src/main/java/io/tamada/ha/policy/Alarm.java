@@ -55,6 +55,9 @@ public final class Alarm {
         if (server == null) {
             server = LostSlots.alarm(seen);
         }
+        if (server == null) {
+            server = Namesakes.alarm(seen, memory.senders());
+        }
         return server != null ? server : ofMissingWal(seen, memory.clonedForWalNanos());
     }
 

@@ -257,6 +257,10 @@ final class LeaderRules {
         if (!p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)) {
             return d.operate(Rule.CHECKPOINT_AFTER_PROMOTE, new PostgresOrder.StartCheckpoint());
         }
+        Decision withdrawn = SyncGuarantee.withdraw(d, view, p);
+        if (withdrawn != null) {
+            return withdrawn;
+        }
         SyncStep next = sync.next(d, view, p);
         Decision synchronous = sync.decide(d, view, next);
         if (synchronous != null) {

@@ -9,6 +9,7 @@ import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.Timeline;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that must survive a turn. There is no other state in the policy.
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// @param startedWithoutStore this agent started the server as a standby of nobody, since the store
 ///   was silent
 /// @param firstTurnNanos when the first turn was: what happened before is forgotten; null before it
+/// @param senders what casts doubt on the WAL senders of this primary
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -87,7 +89,8 @@ public record Memory(
         @Nullable ClusterSettings configured,
         @Nullable Long syncDutyReleasedAtNanos,
         boolean startedWithoutStore,
-        @Nullable Long firstTurnNanos) {
+        @Nullable Long firstTurnNanos,
+        SenderMemory senders) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -106,6 +109,8 @@ public record Memory(
 
     public Memory {
         slotsSeen = Map.copyOf(slotsSeen);
+        // Journals of earlier releases do not have it.
+        senders = Objects.requireNonNullElse(senders, SenderMemory.NONE);
     }
 
     /// This memory, with PostgreSQL's configuration to be written again.
@@ -149,6 +154,7 @@ public record Memory(
         d.syncDutyReleasedAtNanos = syncDutyReleasedAtNanos;
         d.startedWithoutStore = startedWithoutStore;
         d.firstTurnNanos = firstTurnNanos;
+        d.senders = senders;
         return d;
     }
 
@@ -187,6 +193,8 @@ public record Memory(
         boolean startedWithoutStore;
         @Nullable Long firstTurnNanos;
 
+        SenderMemory senders = SenderMemory.NONE;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -220,7 +228,8 @@ public record Memory(
                     configured,
                     syncDutyReleasedAtNanos,
                     startedWithoutStore,
-                    firstTurnNanos);
+                    firstTurnNanos,
+                    senders);
         }
     }
 }

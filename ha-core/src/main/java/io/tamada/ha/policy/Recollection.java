@@ -29,6 +29,7 @@ final class Recollection {
                 d.memory.lastHealthy = view;
             }
             failsafeList(d, view);
+            d.memory.senders = Namesakes.remembered(d.seen, view, d.memory.senders);
         }
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {
             ended(d, task, result);

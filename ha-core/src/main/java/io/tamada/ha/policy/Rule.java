@@ -226,6 +226,8 @@ public enum Rule {
 
     // ---- Synchronous replication
     SYNC_KEY(Topic.SYNCHRONOUS_REPLICATION, "publishing synchronous standbys %s with quorum %s"),
+    SYNC_KEY_VOID(
+            Topic.SYNCHRONOUS_REPLICATION, "removing all synchronous standbys from the DCS: %s"),
     SYNC_NAMES(Topic.SYNCHRONOUS_REPLICATION, "setting synchronous_standby_names to '%s'"),
     SYNC_OFF(Topic.SYNCHRONOUS_REPLICATION, "synchronous replication is off: removing its key"),
     SYNC_NAMES_OFF(

@@ -55,6 +55,7 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
                 .forEach(m -> byName.put(m.name().value().toLowerCase(Locale.ROOT), m));
         Map<MemberName, Row> rows = new HashMap<>();
         Set<MemberName> streaming = streaming(p, byName);
+        Set<MemberName> excluded = Namesakes.excluded(d, view);
         for (WalSender sender : p.server().senders()) {
             MemberStatus m = byName.get(sender.applicationName().toLowerCase(Locale.ROOT));
             Lsn position = position(sender, p.synchronousCommit());
@@ -64,6 +65,7 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
                     || !m.isRunning()
                     || m.tags().noSync()
                     || m.name().equals(d.me())
+                    || excluded.contains(m.name())
                     || cascades(view, m, streaming)) {
                 continue;
             }

@@ -27,7 +27,9 @@ final class SyncRules {
     }
 
     @Nullable Decision decide(Deliberation d, ClusterView view, SyncStep next) {
-        if (refused(d, Rule.SYNC_KEY) || refused(d, Rule.SYNC_OFF)) {
+        if (refused(d, Rule.SYNC_KEY)
+                || refused(d, Rule.SYNC_KEY_VOID)
+                || refused(d, Rule.SYNC_OFF)) {
             return null;
         }
         if (!d.seen.settings().replication().isSynchronous()) {
@@ -115,7 +117,7 @@ final class SyncRules {
                                 candidates.confirmed().size(),
                                 mode.wanted()));
         for (QuorumPlanner.Step step : steps) {
-            SyncStep possible = possible(me, key, running, step, candidates);
+            SyncStep possible = possible(me, key, running, step, candidates, mode);
             if (possible != null) {
                 return possible;
             }
@@ -123,7 +125,7 @@ final class SyncRules {
         // Under a setting that is left from the other mode nobody ever confirms for a quorum.
         if (running.kind() == SyncNames.Kind.PRIORITY && !running.members().isEmpty()) {
             var sameAsAny = new QuorumPlanner.Step.Names(running.number(), running.members());
-            SyncStep possible = possible(me, key, running, sameAsAny, candidates);
+            SyncStep possible = possible(me, key, running, sameAsAny, candidates, mode);
             if (possible != null) {
                 return possible;
             }
@@ -154,12 +156,15 @@ final class SyncRules {
             SyncState key,
             SyncNames running,
             QuorumPlanner.Step step,
-            SyncCandidates candidates) {
+            SyncCandidates candidates,
+            ReplicationMode mode) {
         return switch (step) {
             case QuorumPlanner.Step.Key(SyncState state) ->
                     keyThatCovers(me, key, state, candidates);
             case QuorumPlanner.Step.Names(int number, var standbys) -> {
-                String names = SyncNames.format(true, number, standbys);
+                // In strict mode commits wait also between the last standby and the next.
+                String names =
+                        SyncNames.format(true, Math.max(number, mode.isStrict() ? 1 : 0), standbys);
                 boolean same = running.equals(SyncNames.parse(names));
                 yield !same && QuorumPlanner.isSafe(me, key, number, standbys)
                         ? new SyncStep.SetNames(names)

@@ -47,6 +47,12 @@ public record OsProcess(long pid, long startTicks) {
         return equals(of(pid));
     }
 
+    /// Whether it waits for an event: it neither runs, nor waits for a disk, nor is stopped.
+    public boolean isSleeping() {
+        Stat stat = Stat.read(pid);
+        return stat == null ? isAlive() : stat.sleeping();
+    }
+
     /// Sends a signal, to this process and to none that came later under its number.
     ///
     /// @return false when it was not delivered, for instance because the process is gone
@@ -194,7 +200,7 @@ public record OsProcess(long pid, long startTicks) {
         return pids;
     }
 
-    private record Stat(String name, boolean dead, long parent, long startTicks) {
+    private record Stat(String name, boolean dead, boolean sleeping, long parent, long startTicks) {
 
         private static final long KILLED = 1L << 8;
 
@@ -226,6 +232,7 @@ public record OsProcess(long pid, long startTicks) {
                 return new Stat(
                         text.substring(open + 1, close),
                         dead,
+                        rest[0].equals("S"),
                         Long.parseLong(rest[1]),
                         Long.parseLong(rest[19]));
             } catch (IOException | RuntimeException e) {

@@ -1,0 +1,118 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SlotNames;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds members under whose `application_name` somebody else replicates.
+///
+/// PostgreSQL accepts a confirmation from any sender with a listed name. Such a member may lack
+/// acknowledged commits, so it can't be a synchronous standby.
+final class Namesakes {
+
+    /// The time that a member gets to publish that it streams, besides one cycle.
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private Namesakes() {}
+
+    /// Notes what this look shows.
+    static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
+        Map<MemberName, Long> denied = new HashMap<>();
+        Map<MemberName, Long> duplicate = new HashMap<>();
+        for (MemberName name : names(view)) {
+            long senders = senders(seen, name);
+            Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
+            // Without slots only the member's key tells the two apart, and it may be a ttl old.
+            boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
+            if (last != null
+                    && counts
+                    && seen.now() - last < seen.settings().timings().ttl().toNanos()) {
+                duplicate.put(name, last);
+            }
+            if (senders > 0 && deniesStreaming(view.member(name))) {
+                denied.put(name, before.deniedSince().getOrDefault(name, seen.now()));
+            }
+        }
+        return new SenderMemory(denied, duplicate);
+    }
+
+    /// The names that somebody else uses, or may be using.
+    static Set<MemberName> of(Observation seen, ClusterView view, SenderMemory memory) {
+        Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
+        long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
+        for (MemberName name : names(view)) {
+            Long denied = memory.deniedSince().get(name);
+            if ((denied != null && seen.now() - denied >= grace)
+                    || (senders(seen, name) > 0 && isSlotIdle(seen, name))) {
+                found.add(name);
+            }
+        }
+        return found;
+    }
+
+    /// The members that must not become or stay synchronous. Without slots a new one has to confirm
+    /// first that it streams.
+    static Set<MemberName> excluded(Deliberation d, ClusterView view) {
+        Set<MemberName> excluded = of(d.seen, view, d.memory.senders);
+        if (!d.seen.settings().useSlots()) {
+            d.memory.senders.deniedSince().keySet().stream()
+                    .filter(name -> !view.sync().value().lists(name))
+                    .forEach(excluded::add);
+        }
+        return excluded;
+    }
+
+    /// @return null when every sender is who it says it is
+    static @Nullable String alarm(Observation seen, SenderMemory memory) {
+        Set<MemberName> names =
+                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                                && seen.settings().replication().isSynchronous()
+                        ? of(seen, view, memory)
+                        : Set.of();
+        return names.isEmpty()
+                ? null
+                : "another client replicates under the application_name of "
+                        + names
+                        + ", which therefore can't be synchronous; find it in pg_stat_replication and rename it";
+    }
+
+    private static Set<MemberName> names(ClusterView view) {
+        Set<MemberName> names = new TreeSet<>(view.members().keySet());
+        names.addAll(view.sync().value().standbys());
+        return names;
+    }
+
+    /// One that catches up may confirm commits before the next look.
+    private static long senders(Observation seen, MemberName name) {
+        if (!(seen.postgres() instanceof LocalPostgres.Primary p)
+                || name.equals(seen.me().name())) {
+            return 0;
+        }
+        return p.server().senders().stream()
+                .filter(s -> s.applicationName().equalsIgnoreCase(name.value()))
+                .filter(s -> s.isStreaming() || s.state().equals("catchup"))
+                .count();
+    }
+
+    private static boolean isSlotIdle(Observation seen, MemberName name) {
+        LocalPostgres.Server server = seen.postgres().running();
+        SlotFacts slot = server == null ? null : server.slots().get(SlotNames.of(name));
+        return seen.settings().useSlots() && slot != null && !slot.active();
+    }
+
+    /// Patroni before 3.0.3 publishes no replication state at all.
+    private static boolean deniesStreaming(@Nullable MemberStatus member) {
+        return member != null
+                && !"streaming".equals(member.replicationState())
+                && (member.software() != null || member.replicationState() != null);
+    }
+}

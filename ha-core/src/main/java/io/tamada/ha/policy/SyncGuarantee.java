@@ -1,0 +1,57 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SyncState;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the promise of `/sync` against what the primary really waits for.
+final class SyncGuarantee {
+
+    private SyncGuarantee() {}
+
+    /// Empties the key when commits may have been acknowledged without its standbys. They return to
+    /// it when they have confirmed under a correct setting.
+    ///
+    /// @return null while the promise holds
+    static @Nullable Decision withdraw(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+        SyncState key = view.sync().value();
+        if (!d.seen.settings().replication().isSynchronous()
+                || !key.isLeader(d.me())
+                || key.standbys().isEmpty()
+                || !d.notYet(Rule.SYNC_KEY_VOID)) {
+            return null;
+        }
+        String breach = breach(d, view, p);
+        if (breach == null) {
+            return null;
+        }
+        d.memory.sync = SyncMemory.UNKNOWN;
+        return d.write(
+                Rule.SYNC_KEY_VOID,
+                new DcsEntry.Sync(SyncState.of(d.me(), Set.of(), 0)),
+                Precondition.at(view.sync().revision()),
+                breach);
+    }
+
+    private static @Nullable String breach(
+            Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+        SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
+        TreeSet<MemberName> named = running.members();
+        int number = Math.min(running.number(), named.size());
+        if (running.hasWildcard()
+                || !QuorumPlanner.isSafe(d.me(), view.sync().value(), number, named)) {
+            return "commits wait for '"
+                    + p.synchronousStandbyNames()
+                    + "', not for "
+                    + view.sync().value().standbys();
+        }
+        named.retainAll(Namesakes.of(d.seen, view, d.memory.senders));
+        return named.isEmpty() ? null : "another client replicates under the name of " + named;
+    }
+}
