@@ -50,6 +50,11 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     }
 
     @Override
+    public void keepWarm(Collection<Peer> peers) {
+        client.keepWarm(peers);
+    }
+
+    @Override
     public Reply forward(Peer to, String method, String path, @Nullable String body, Deadline by)
             throws InterruptedException {
         return client.forward(to, method, path, body, by);

@@ -69,6 +69,10 @@ record ClusterRoleChange(Ctl ctl, boolean demote, @Nullable Map<String, Object> 
                                                 cluster.name(),
                                                 demote ? "demoted" : "promoted"));
                 ctl.showMembers(cluster, List.of(view));
+                String alarm = before == null ? null : before.alarm();
+                if (demote && alarm != null && alarm.contains(MemberStatus.NOT_ARCHIVED)) {
+                    throw new CtlError(alarm);
+                }
                 return Outcome.DONE;
             }
         }

@@ -3,6 +3,7 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -314,6 +315,22 @@ class ClusterCommandsTest {
                         "PATCH /config {\"standby_cluster\": {\"host\": \"10.1.0.1\", \"port\": 5433}}");
         assertThat(bench.run("demote-cluster --host x").err())
                 .isEqualTo("Error: Cluster is already in the required state\n");
+    }
+
+    @Test
+    void demoteClusterFailsWhenTheLastWalWasNotArchived() {
+        bench.members.answer("PATCH /config", 200, "{}");
+        String member =
+                """
+                {"api_url":"API","state":"running","role":"standby_leader","alarm":"%s (exit code 1)"}\
+                """;
+        bench.whileWaiting(
+                5, () -> bench.key("members/pg0", member.formatted(MemberStatus.NOT_ARCHIVED)));
+
+        Bench.Ran ran = bench.run("demote-cluster --restore-command true --force");
+
+        assertThat(ran.err()).contains("Error: the shutdown checkpoint was not archived");
+        assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test

@@ -144,6 +144,10 @@ public final class PostgresManager implements PostgresControl {
     public LocalPostgres look(Deadline by) throws InterruptedException {
         Site now = site;
         LocalPostgres seen = look.look(now, by);
+        if (seen instanceof LocalPostgres.Primary
+                || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
+            memory.notArchived = null;
+        }
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
@@ -180,7 +184,10 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
-        return Stream.of(configuration.problems(), callbacks.problems(site.settings))
+        return Stream.of(
+                        Stream.ofNullable(memory.notArchived).toList(),
+                        configuration.problems(),
+                        callbacks.problems(site.settings))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -43,6 +43,11 @@ final class ServerMemory {
     volatile boolean mayHaveOrphans;
 
     volatile @Nullable String lastFailure;
+
+    /// The alarm after a demotion of the cluster that could not archive its last WAL; null for
+    /// none.
+    volatile @Nullable String notArchived;
+
     volatile @Nullable Long startingSinceNanos;
     volatile @Nullable Long unresponsiveSinceNanos;
 

@@ -2,6 +2,7 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
@@ -68,7 +69,13 @@ final class Tasks {
                             timeout,
                             progress,
                             fence);
-            case PostgresTask.Stop order -> stop.stop(site, ServerStop.How.of(order), progress);
+            case PostgresTask.Stop order -> {
+                TaskResult stopped = stop.stop(site, ServerStop.How.of(order), progress);
+                boolean demoted =
+                        stopped.succeeded()
+                                && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
+                yield demoted ? archiveLastWal(site, progress) : stopped;
+            }
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
                     restart(site, upstream, timeout, progress, fence);
             case PostgresTask.Promote(var lease, Duration timeout) -> {
@@ -83,6 +90,26 @@ final class Tasks {
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
                     reinitialize(site, source, baseBackupOnly, progress);
         };
+    }
+
+    private TaskResult archiveLastWal(Site site, TaskProgress progress)
+            throws InterruptedException {
+        progress.detail("archiving the shutdown checkpoint");
+        String problem;
+        try {
+            problem = new ArchiveCommands(site).archiveShutdownCheckpoint();
+        } catch (IOException e) {
+            problem = e.toString();
+        }
+        String alarm =
+                problem == null
+                        ? null
+                        : MemberStatus.NOT_ARCHIVED
+                                + " ("
+                                + problem
+                                + "); archive the last WAL segments by hand before a cluster that reads the archive is promoted";
+        memory.notArchived = alarm;
+        return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm, false);
     }
 
     private TaskResult start(

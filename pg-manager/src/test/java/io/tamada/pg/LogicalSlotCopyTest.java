@@ -73,6 +73,7 @@ class LogicalSlotCopyTest extends ServerFixture {
         Assumptions.assumeTrue(
                 leader.primary().server().version() >= 130_000, "older servers invalidate no slot");
         leader.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '16MB'");
+        leader.sql("ALTER SYSTEM SET wal_keep_size = 0");
         leader.sql("SELECT pg_reload_conf()");
         leader.await(
                 "the invalidation",

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
 
     private static final long BODY_BYTES_MAX = 1 << 20;
 
+    /// Shorter than the 30 s after which the client and the REST server close an idle connection.
+    private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
+
+    private final TimeSource time;
+    private final AtomicLong nextWarmingNanos;
     private final HttpClient client;
     private final ExecutorService threads;
     private final @Nullable String authorization;
@@ -53,6 +59,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
 
     /// @param time says when to look whether certificates were renewed
     HttpPeerClient(PeerSettings settings, TimeSource time) throws IOException {
+        this.time = time;
+        nextWarmingNanos = new AtomicLong(time.nanos());
         threads =
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("peers-", 0).factory());
         client =
@@ -120,6 +128,25 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                         _ -> true,
                         _ -> false)
                 .getOrDefault(peer.name(), false);
+    }
+
+    @Override
+    public void keepWarm(Collection<Peer> peers) {
+        long now = time.nanos();
+        long due = nextWarmingNanos.get();
+        if (peers.isEmpty()
+                || now - due < 0
+                || !nextWarmingNanos.compareAndSet(due, now + WARM_INTERVAL.toNanos())) {
+            return;
+        }
+        List<Peer> all = List.copyOf(peers);
+        threads.execute(() -> {
+            try {
+                var _ = clocks(all, Deadline.after(time, WARM_INTERVAL));
+            } catch (InterruptedException e) {
+                // The client was closed.
+            }
+        });
     }
 
     /// Asks peers what time it is on their machines. Blocks until all have answered, at most until

@@ -204,6 +204,22 @@ class HttpPeerClientTest {
     }
 
     @Test
+    void aPeerIsConnectedToBeforeAnybodyHasAQuestion() throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            listener.setSoTimeout(20_000);
+            client.keepWarm(List.of(new Peer(PG1, url(listener.getLocalPort()))));
+
+            try (java.net.Socket connection = listener.accept()) {
+                assertThat(
+                                new String(
+                                        connection.getInputStream().readNBytes(13),
+                                        StandardCharsets.UTF_8))
+                        .isEqualTo("GET /liveness");
+            }
+        }
+    }
+
+    @Test
     void anyAnswerIsASignOfLife() throws Exception {
         assertThat(
                         client.isAlive(

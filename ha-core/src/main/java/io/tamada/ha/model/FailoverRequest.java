@@ -14,8 +14,8 @@ public sealed interface FailoverRequest {
     ///
     /// @param scheduledAt null for "now"
     /// @param maxGap how long clients may wait for the candidate to have everything; when it hasn't
-    ///   by then, the old leader goes on. Null for as long as it takes, and for a candidate that
-    ///   lacks no more than the lag limit allows.
+    ///   by then, the old leader goes on. Null for as long as the shutdown takes and
+    ///   `retry_timeout` after it.
     record Switchover(
             MemberName leader,
             @Nullable MemberName candidate,

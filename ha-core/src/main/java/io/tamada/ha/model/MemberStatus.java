@@ -57,6 +57,9 @@ public record MemberStatus(
     /// The key of what [#progress] returns.
     public static final String PROGRESS = "progress";
 
+    /// How the alarm of a demoted cluster begins whose last WAL is not in the archive.
+    public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
+
     /// How far the member's long task is, a copy of the data for instance; null when none runs, or
     /// the member doesn't tell.
     public @Nullable String progress() {

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -191,7 +192,9 @@ final class Comparison {
         boolean equal = a.position().equals(mine);
         int myPriority = d.seen.me().tags().failoverPriority();
         int theirs = a.tags().failoverPriority();
-        if (mayLead(peer, a) && equal && theirs > myPriority && !(quorum && !voter)) {
+        FailoverRequest request = ElectionRules.dueRequest(view, d);
+        boolean appointed = request != null && d.me().equals(request.target());
+        if (mayLead(peer, a) && equal && theirs > myPriority && !appointed && !(quorum && !voter)) {
             return peer.equals(formerLeader)
                     ? new Finding(Standing.CONFIRMS, peer + " has a higher priority but led before")
                     : new Finding(

@@ -105,12 +105,20 @@ final class ElectionRules {
         }
         boolean lossAccepted = request instanceof FailoverRequest.Failover;
         boolean appointed = request != null && d.me().equals(request.target());
-        if (appointed && (lossAccepted || !Candidates.quorumActive(d, view))) {
+        boolean hasAll =
+                Handover.isComplete(d, view, request, standby.position())
+                        && !Candidates.quorumActive(d, view);
+        if (appointed && (lossAccepted || hasAll)) {
             return appointed(d, view, standby, lossAccepted);
         }
         Decision revoked = stopReceiver(d, standby);
         if (revoked != null) {
             return revoked;
+        }
+        if (Handover.isIncomplete(d, view, request, standby.position())
+                && !handedOver(d, view, request)
+                && !raceLasts(d, d.ttl())) {
+            return notBest(d, "I lack the last WAL of the old leader");
         }
         if (request != null && !appointed) {
             return requested(d, view, standby, request);
@@ -246,7 +254,7 @@ final class ElectionRules {
                 : "none";
     }
 
-    private static boolean raceLasts(Deliberation d, Duration atLeast) {
+    static boolean raceLasts(Deliberation d, Duration atLeast) {
         Long since = d.memory.backoffSinceNanos;
         return since != null && d.longAgo(since, atLeast);
     }
@@ -307,7 +315,7 @@ final class ElectionRules {
                         ? leader
                         : null;
         if (target != null && !raceLasts(d, d.ttl())) {
-            Decision waiting = waitForCandidate(d, view, target);
+            Decision waiting = waitForCandidate(d, view, target, mine);
             if (waiting != null) {
                 return waiting;
             }
@@ -331,7 +339,9 @@ final class ElectionRules {
         }
         // The successor may have led, and be lost. Then it takes votes to tell who has what it
         // acknowledged, and that of the former leader counts.
-        boolean all = quorum && raceLasts(d, REVOKE_LIMIT);
+        boolean all =
+                (quorum && raceLasts(d, REVOKE_LIMIT))
+                        || Handover.isIncomplete(d, view, request, mine);
         Collection<Peer> peers =
                 racePeers(d, view).stream().filter(p -> all || !p.name().equals(from)).toList();
         return race(d, view, standby, peers, from);
@@ -339,7 +349,7 @@ final class ElectionRules {
 
     /// A requested candidate that is well goes first, for at most one ttl.
     private static @Nullable Decision waitForCandidate(
-            Deliberation d, ClusterView view, MemberName target) {
+            Deliberation d, ClusterView view, MemberName target, Lsn mine) {
         Peer peer = Candidates.everybody(d, view).get(target);
         if (peer == null) {
             d.because("the requested candidate " + target + " does not exist");
@@ -352,6 +362,15 @@ final class ElectionRules {
         if (d.answerOf(target) instanceof Answered a
                 && !a.tags().noFailover()
                 && !a.watchdogFailed()) {
+            // A candidate that was handed everything does not stop its receiver to be compared.
+            boolean compares =
+                    a.leaseGeneration() != null && a.leaseGeneration().equals(d.memory.generation);
+            if (compares
+                    && a.position().isBefore(mine)
+                    && !(dueRequest(view, d) instanceof FailoverRequest.Failover)) {
+                d.because("the requested candidate " + target + " has less WAL than I");
+                return null;
+            }
             return d.holdFor(SOON, Rule.CANDIDATE_GOES_FIRST, target);
         }
         d.because("the requested candidate " + target + " is not healthy");
@@ -361,7 +380,14 @@ final class ElectionRules {
     /// The leader that stepped down comes back only if nobody else can, or does within one ttl.
     private static @Nullable Decision leaveItToOthers(
             Deliberation d, ClusterView view, Lsn mine, @Nullable MemberName sickCandidate) {
-        return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, null)) {
+        return switch (SuccessionRules.ask(
+                d,
+                view,
+                null,
+                sickCandidate,
+                false,
+                mine,
+                d.standbyCluster() ? null : view.status().optime())) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ when !raceLasts(d, d.ttl()) ->
                     d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
@@ -404,7 +430,12 @@ final class ElectionRules {
         Comparison comparison =
                 new Comparison(d, view, standby.position(), timeline(standby), formerLeader);
         return switch (comparison.with(peers)) {
-            case Comparison.Verdict.Best() -> acquire(d, view);
+            case Comparison.Verdict.Best() -> {
+                Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader);
+                yield awaited.isEmpty()
+                        ? acquire(d, view)
+                        : d.holdFor(VERY_SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+            }
             case Comparison.Verdict.NotBest(String reason) -> notBest(d, reason);
         };
     }

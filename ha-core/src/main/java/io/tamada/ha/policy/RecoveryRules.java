@@ -45,7 +45,9 @@ final class RecoveryRules {
 
     private Decision paused(Deliberation d, Situation.Down s) {
         SteppingDown down = d.memory.steppingDown;
-        if (down != null && down.why() == SteppingDown.Why.SWITCHOVER) {
+        if (down != null
+                && (down.why() == SteppingDown.Why.SWITCHOVER
+                        || down.why() == SteppingDown.Why.FAILOVER)) {
             // An order like any other, to its end: the server was stopped for it, not by people.
             Decision leaving = steppingDown(d, s, down);
             return leaving != null ? leaving : following(d, s);
@@ -68,11 +70,9 @@ final class RecoveryRules {
     /// @return null when that story is over
     private static @Nullable Decision steppingDown(
             Deliberation d, Situation.Down s, SteppingDown down) {
-        if (d.seen.lease() != null && down.maxGap() != null) {
-            Decision back = SwitchoverRules.goOnLeading(d, s.view(), down);
-            if (back != null) {
-                return back;
-            }
+        Decision unverified = Handover.verify(d, s.view(), down);
+        if (unverified != null) {
+            return unverified;
         }
         if (d.seen.lease() != null && d.notYet(Rule.RELEASE_STEPPING_DOWN)) {
             d.memory.steppingDown = down.released(d.seen.now());

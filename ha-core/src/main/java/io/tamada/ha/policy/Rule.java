@@ -172,6 +172,8 @@ public enum Rule {
             Topic.NOBODY_LEADS,
             "giving the lease back: the list of failsafe members is not known to be the one it was asked for by"),
     POSITIONS_NOT_FINAL(Topic.NOBODY_LEADS, "waiting for final WAL positions of the others"),
+    WAIT_FOR_LIVE_PEERS(
+            Topic.NOBODY_LEADS, "waiting for the WAL position of %s, which may be ahead"),
     WIN_RACE(Topic.NOBODY_LEADS, "asking for the lease as the healthiest member"),
     LOST_RACE(Topic.NOBODY_LEADS, "did not get the lease; looking who did"),
     NOT_THE_HEALTHIEST(
@@ -208,10 +210,9 @@ public enum Rule {
     HAND_OVER(Topic.LEADING, "switchover: demoting myself in favour of %s"),
     WAIT_FOR_CANDIDATE(
             Topic.LEADING,
-            "stopped for a switchover with a bounded gap; the lease waits for who has everything: %s"),
+            "stopped for a switchover; keeping the leader key until the successor has all WAL: %s"),
     GO_ON_LEADING(
-            Topic.LEADING,
-            "the switchover was given up, its gap was bounded: starting as the primary again: %s"),
+            Topic.LEADING, "the switchover would lose commits: starting as the primary again: %s"),
     DEMOTE_CLUSTER(Topic.LEADING, "demoting to a standby cluster"),
     RESTORE_CONFIG(Topic.LEADING, "restoring the configuration in the store"),
     CHECKPOINT_AFTER_PROMOTE(Topic.LEADING, "beginning the checkpoint after promotion"),

@@ -10,14 +10,25 @@ import org.jspecify.annotations.Nullable;
 /// @param candidate who is to follow; null for whoever is best
 /// @param sinceNanos when it began
 /// @param releasedAtNanos when the lease was given back; null while it isn't
-/// @param maxGap the lease is only given to one who has everything within this time; null where it
-///   is given away in any case
+/// @param maxGap how long the successor may take to have all WAL, counted from the start; null for
+///   `retry_timeout`, counted from the stop
+/// @param stoppedAtNanos when the server was first seen stopped; null before
 public record SteppingDown(
         Why why,
         @Nullable MemberName candidate,
         long sinceNanos,
         @Nullable Long releasedAtNanos,
-        @Nullable Duration maxGap) {
+        @Nullable Duration maxGap,
+        @Nullable Long stoppedAtNanos) {
+
+    SteppingDown(
+            Why why,
+            @Nullable MemberName candidate,
+            long sinceNanos,
+            @Nullable Long releasedAtNanos,
+            @Nullable Duration maxGap) {
+        this(why, candidate, sinceNanos, releasedAtNanos, maxGap, null);
+    }
 
     SteppingDown(
             Why why,
@@ -28,7 +39,10 @@ public record SteppingDown(
     }
 
     public enum Why {
+        /// The lease goes only to a member that has all WAL.
         SWITCHOVER,
+        /// An operator has accepted a loss.
+        FAILOVER,
         FAILED_POSTGRES,
         STORE_SILENT,
         LEASE_LOST,
@@ -37,6 +51,12 @@ public record SteppingDown(
     }
 
     SteppingDown released(long now) {
-        return new SteppingDown(why, candidate, sinceNanos, now, maxGap);
+        return new SteppingDown(why, candidate, sinceNanos, now, maxGap, stoppedAtNanos);
+    }
+
+    SteppingDown stopped(long now) {
+        return stoppedAtNanos != null
+                ? this
+                : new SteppingDown(why, candidate, sinceNanos, releasedAtNanos, maxGap, now);
     }
 }

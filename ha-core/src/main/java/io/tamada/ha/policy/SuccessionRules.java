@@ -76,11 +76,18 @@ final class SuccessionRules {
         return !Candidates.syncActive(d, view) || view.sync().value().lists(name);
     }
 
-    /// Who has everything up to the shutdown checkpoint of this leader.
+    /// Who has the shutdown checkpoint record of this leader: a position past its start.
     static Answer whoHasAll(
             Deliberation d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
         MemberName only = down.candidate();
-        return ask(d, view, only, null, only != null, shutdown.publish(), shutdown.checkpoint());
+        return ask(
+                d,
+                view,
+                only,
+                null,
+                only != null,
+                shutdown.publish(),
+                shutdown.checkpoint().plus(1));
     }
 
     static Answer forRequest(Deliberation d, ClusterView view, FailoverRequest request, Lsn mine) {

@@ -3,7 +3,6 @@ package io.tamada.ha.policy;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailoverRequest.Schedule;
 import io.tamada.ha.model.FailoverRequest.Switchover;
@@ -14,13 +13,10 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The leader was asked to hand over, at once or at a given time.
 final class SwitchoverRules {
-
-    private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
     /// @param mine the leader's position, which a candidate's lag is measured against
     /// @return null when there is nothing to do now
@@ -51,10 +47,19 @@ final class SwitchoverRules {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
             case SuccessionRules.Answer.Yes(var best) ->
-                    stepDown(
-                            d,
-                            request,
-                            request.target() != null ? request.target() : best.getFirst());
+                    best.stream()
+                            .filter(name ->
+                                    request instanceof FailoverRequest.Failover
+                                            || Handover.receivesWal(d, view, name))
+                            .findFirst()
+                            .map(successor -> stepDown(d, request, successor))
+                            .orElseGet(() ->
+                                    clear(
+                                            d,
+                                            key,
+                                            "no WAL streams to "
+                                                    + best
+                                                    + ", so commits would be lost; a failover accepts that"));
         };
     }
 
@@ -85,7 +90,13 @@ final class SwitchoverRules {
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
         d.memory.steppingDown =
                 new SteppingDown(
-                        SteppingDown.Why.SWITCHOVER, request.target(), d.seen.now(), null, maxGap);
+                        request instanceof Switchover
+                                ? SteppingDown.Why.SWITCHOVER
+                                : SteppingDown.Why.FAILOVER,
+                        request.target(),
+                        d.seen.now(),
+                        null,
+                        maxGap);
         d.memory.rewind = new RewindState.Check();
         PostgresTask stop =
                 new PostgresTask.Stop(
@@ -96,48 +107,6 @@ final class SwitchoverRules {
                                 ? PostgresTask.Stop.Reason.SWITCHOVER
                                 : PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER);
         return d.begin(Rule.HAND_OVER, stop, successor);
-    }
-
-    /// The server has stopped for a switchover with a bounded gap, and the lease is still ours:
-    /// unless the successor has everything, we go on leading. Nobody else can have begun to.
-    ///
-    /// @return null when the lease may be given away
-    static @Nullable Decision goOnLeading(Deliberation d, ClusterView view, SteppingDown down) {
-        Duration maxGap = Objects.requireNonNull(down.maxGap());
-        ControlData.Shutdown shutdown = d.shutdown();
-        String reason = "PostgreSQL had not written its shutdown checkpoint";
-        if (shutdown != null) {
-            switch (SuccessionRules.whoHasAll(d, view, down, shutdown)) {
-                case SuccessionRules.Answer.Ask(Decision question) -> {
-                    return question;
-                }
-                case SuccessionRules.Answer.Yes _ -> {
-                    return null;
-                }
-                case SuccessionRules.Answer.No(String why) -> {
-                    // What a standby says of itself may be a moment old.
-                    if (!d.longAgo(down.sinceNanos(), maxGap)) {
-                        return d.holdFor(ASK_AGAIN, Rule.WAIT_FOR_CANDIDATE, why);
-                    }
-                    reason = why;
-                }
-            }
-        }
-        Versioned<FailoverRequest> key = view.failover();
-        if (key != null && d.notYet(Rule.CLEAR_REQUEST)) {
-            return clear(
-                    d,
-                    key,
-                    "given up after a gap of %d s: %s".formatted(maxGap.toSeconds(), reason));
-        }
-        Decision unguarded = LeaderRules.guarded(d);
-        if (unguarded != null) {
-            return unguarded;
-        }
-        d.memory.steppingDown = null;
-        d.memory.rewind = new RewindState.Unsuspected();
-        d.memory.recovering = true;
-        return d.begin(Rule.GO_ON_LEADING, new PostgresTask.StartPrimary(d.startTimeout()), reason);
     }
 
     /// `primary_stop_timeout`, where it is in force.

@@ -28,6 +28,10 @@ public interface PeerClient extends AutoCloseable {
     /// Does anybody answer there? Any HTTP answer, whatever its status, counts.
     boolean isAlive(Peer peer, Deadline by) throws InterruptedException;
 
+    /// Keeps connections to these peers open, so that a question in an election needs no handshake.
+    /// Is called in every cycle and returns at once.
+    default void keepWarm(Collection<Peer> peers) {}
+
     /// What a primary says to the others while the store is silent.
     ///
     /// @param lasts for how long it counts on a consent; null when it doesn't say: one ttl

@@ -13,6 +13,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Tags;
@@ -193,9 +194,17 @@ final class StatusBoard {
                     timings.ttl(),
                     timings.loopWait(),
                     observer.deadlines().store(seen.settings()));
+            world.peers().keepWarm(others(view));
         }
         tell(told, now);
         told = now;
+    }
+
+    private List<Peer> others(ClusterView view) {
+        return view.members().values().stream()
+                .filter(m -> m.apiUrl() != null && !m.name().equals(world.name()))
+                .map(m -> new Peer(m.name(), Objects.requireNonNull(m.apiUrl())))
+                .toList();
     }
 
     /// In the middle of a turn. Where clients are to go follows at once: a new primary has much to

@@ -748,6 +748,7 @@ class ElectionRulesTest {
                 .nobodyLeads()
                 .history(2000)
                 .postgres(streaming(1, 1000, upstreamOf("b")))
+                .peer("c", standbyAt(1000))
                 .turn()
                 .passes(Rule.WIN_RACE)
                 .never(Rule.STOP_RECEIVER)

@@ -119,7 +119,7 @@ final class Given {
                                         .role(MemberRole.PRIMARY)
                                         .timeline(Timeline.FIRST)
                                         .build())
-                        .member(member("c").build())
+                        .member(member("c").replicationState("streaming").build())
                         .status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of()))
                         .build();
         postgres = streaming(1, 1000, Upstreams.ofMember(view.member(B)));
@@ -294,6 +294,9 @@ final class Given {
     /// I hold the lease, and this much of it is left. The list of failsafe members is mine.
     Given iLeadFor(Duration left) {
         knownStore(v -> v.leader(A));
+        if (view.member(B) != null) {
+            member("b", m -> m.replicationState("streaming"));
+        }
         lease = ScriptedStore.lease(A, TTL, now + left.toNanos());
         return remember(m -> m.listIsOurs = true);
     }

@@ -383,13 +383,10 @@ class LeaderRulesTest {
     }
 
     @Test
-    void a_leader_that_starts_hands_over_on_request() {
-        given().iLead()
-                .starting(false, Duration.ZERO)
-                .switchover("a", "b")
-                .peer("b", standbyAt(1000))
-                .turn()
-                .ends(Rule.HAND_OVER);
+    void a_leader_that_starts_hands_over_only_where_a_loss_is_accepted() {
+        Given starting = given().iLead().starting(false, Duration.ZERO).peer("b", standbyAt(1000));
+        starting.switchover("a", "b").turn().passes(Rule.CLEAR_REQUEST).ends(Rule.STILL_STARTING);
+        starting.failoverTo("b").turn().ends(Rule.HAND_OVER);
     }
 
     @Test
@@ -493,6 +490,8 @@ class LeaderRulesTest {
                 .nobodyLeads()
                 .postgres(standby(2, 1000, Upstream.none(), null))
                 .remember(m -> m.generation = "a@a")
+                .without("b")
+                .without("c")
                 .turn()
                 .ends(Rule.PROMOTE);
     }

@@ -41,7 +41,7 @@ class LeavingRulesTest {
                 .steppingDown(SteppingDown.Why.SHUTDOWN, null, Duration.ofSeconds(1), false)
                 .stoppingPrimary(Given.shutDown())
                 .running(stop(true))
-                .peer("c", standbyAt(1000))
+                .peer("c", standbyAt(1100))
                 .turn()
                 .goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_EARLY, Rule.LEAVE_WAITS_FOR_TASK);
     }

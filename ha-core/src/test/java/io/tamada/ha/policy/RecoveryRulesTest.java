@@ -143,9 +143,10 @@ class RecoveryRulesTest {
                 given().iLead()
                         .steppingDown(
                                 SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(1), false)
+                        .peer("b", standbyAt(1100))
                         .down(Given.shutDown())
                         .turn();
-        turn.goes(Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
+        turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
         assertThat(turn.coordinated(Rule.RELEASE_STEPPING_DOWN))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(990)));
     }
@@ -544,9 +545,10 @@ class RecoveryRulesTest {
                         .iLead()
                         .steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ZERO, false)
                         .rewind(new RewindState.Check())
+                        .peer("b", standbyAt(1100))
                         .down(Given.shutDown());
         Turn released = demoted.turn();
-        released.goes(Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
+        released.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
         released.after().leader("b").turn().ends(Rule.START_STANDBY);
     }
 

@@ -141,7 +141,7 @@ class SwitchoverRulesTest {
         given().iLead()
                 .steppingDownWithin5s()
                 .down(Given.shutDown())
-                .peer("b", standbyAt(1000))
+                .peer("b", standbyAt(1100))
                 .turn()
                 .goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
     }
@@ -397,6 +397,7 @@ class SwitchoverRulesTest {
     @Test
     void a_candidate_that_is_silent_or_unfit_is_passed() {
         given().nobodyLeads()
+                .later(Duration.ofSeconds(6))
                 .peer("b", standbyAt(1000))
                 .switchover("b", "c")
                 .turn()

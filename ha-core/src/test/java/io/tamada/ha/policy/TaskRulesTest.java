@@ -73,7 +73,7 @@ class TaskRulesTest {
     @Test
     void the_lease_is_given_back_as_soon_as_the_candidate_has_the_shutdown_checkpoint() {
         Turn turn =
-                handingOver().stoppingPrimary(Given.shutDown()).peer("b", standbyAt(1000)).turn();
+                handingOver().stoppingPrimary(Given.shutDown()).peer("b", standbyAt(1100)).turn();
         turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_EARLY, Rule.TASK_RUNS);
         assertThat(turn.coordinated(Rule.RELEASE_EARLY))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(990)));
