@@ -19,6 +19,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
@@ -28,6 +29,8 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 
 /// A store that first makes sure that no other agent runs under this member's name.
 ///
@@ -45,6 +48,7 @@ final class TwinGuard implements DistributedConfigStore {
     private final RestSettings own;
     private final Runnable onTwin;
     private volatile Standing standing = Standing.UNKNOWN;
+    private volatile boolean hasRead;
 
     private enum Standing {
         UNKNOWN,
@@ -75,12 +79,14 @@ final class TwinGuard implements DistributedConfigStore {
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
         ReadResult result = store.read(by);
+        boolean firstRead = !hasRead;
+        hasRead = true;
         return switch (standing) {
             case ALONE -> result;
             case TWIN -> new ReadResult.Unknown(TAKEN);
             case UNKNOWN ->
                     result instanceof ReadResult.Seen(ClusterView view)
-                            ? checked(view, result, by)
+                            ? checked(view, result, firstRead, by)
                             : result;
         };
     }
@@ -90,7 +96,8 @@ final class TwinGuard implements DistributedConfigStore {
         return standing == Standing.ALONE ? store.readRecent(by) : read(by);
     }
 
-    private synchronized ReadResult checked(ClusterView view, ReadResult result, Deadline by)
+    private synchronized ReadResult checked(
+            ClusterView view, ReadResult result, boolean firstRead, Deadline by)
             throws InterruptedException {
         if (standing == Standing.UNKNOWN) {
             MemberStatus entry = view.member(name);
@@ -101,12 +108,26 @@ final class TwinGuard implements DistributedConfigStore {
                             && peers.isAlive(
                                     new Peer(name, apiUrl), Deadline.after(by.source(), PATIENCE))
                             && !leadsHere(apiUrl);
+            // The engine recognises a twin that publishes its location.
+            taken =
+                    taken
+                            || (apiUrl != null
+                                    && firstRead
+                                    && Objects.requireNonNull(entry).location().isEmpty()
+                                    && answersAsRunning(new Peer(name, apiUrl), by));
             standing = taken ? Standing.TWIN : Standing.ALONE;
             if (taken) {
                 onTwin.run();
             }
         }
         return standing == Standing.ALONE ? result : new ReadResult.Unknown(TAKEN);
+    }
+
+    /// Finds a twin with the same address. Before its first read this agent has not looked at
+    /// PostgreSQL, so an answer with a WAL position is not its own.
+    private boolean answersAsRunning(Peer peer, Deadline by) throws InterruptedException {
+        return peers.ask(List.of(peer), Deadline.after(by.source(), PATIENCE)).get(name)
+                instanceof PeerAnswer.Answered;
     }
 
     /// Whether an address that this member was known by before its last start is still its own: the

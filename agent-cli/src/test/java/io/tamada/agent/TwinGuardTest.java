@@ -7,9 +7,14 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
 import io.tamada.rest.RestSettings;
@@ -18,7 +23,9 @@ import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.NoPeers;
 import io.tamada.testkit.StoreNetwork;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -91,6 +98,34 @@ class TwinGuardTest {
         registered(OWN);
         assertThat(guard(OWN).read(soon())).isInstanceOf(ReadResult.Seen.class);
         assertThat(twins).hasValue(0);
+    }
+
+    @Test
+    void aPatroniThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
+        registered(OWN);
+        PeerClient running =
+                new NoPeers() {
+                    @Override
+                    public Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by) {
+                        return Map.of(
+                                NAME,
+                                new PeerAnswer.Answered(
+                                        false,
+                                        Lsn.of(1),
+                                        Timeline.FIRST,
+                                        Tags.NONE,
+                                        false,
+                                        null,
+                                        false));
+                    }
+                };
+        RestSettings own = RestSettings.on(new HostPort("10.0.0.1", 8008));
+
+        ReadResult read =
+                new TwinGuard(connect(), running, NAME, own, twins::incrementAndGet).read(soon());
+
+        assertThat(read).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(twins).hasValue(1);
     }
 
     /// Its address was written otherwise before the last start, and the store still has it so.

@@ -22,6 +22,7 @@ import io.tamada.pg.process.CommandRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -54,6 +55,7 @@ public final class PostgresManager implements PostgresControl {
     private final SlotProof slotProof = new SlotProof();
     private final DivergenceCheck divergence;
     private final Tasks tasks;
+    private final Set<String> firstLocation;
     private volatile Site site;
     private volatile DataFacts dataFacts = DataFacts.NONE;
 
@@ -69,6 +71,7 @@ public final class PostgresManager implements PostgresControl {
             TimeSource time,
             Function<ClusterSettings, @Nullable PostgresSettings> effective) {
         this.effective = effective;
+        firstLocation = DataLocation.of(settings.dataDir);
         site = new Site(settings, runner);
         storage =
                 new StorageProbe(time, memory, () -> site.data, changes::tell, this::careForFiles);
@@ -151,8 +154,16 @@ public final class PostgresManager implements PostgresControl {
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
-        dataFacts = new DataFacts(Set.of(), null, interrupted(now));
+        dataFacts = new DataFacts(location(now), look.history(now, seen), interrupted(now));
         return seen;
+    }
+
+    /// With the identifiers from the start, which the member key may still have: directories come
+    /// and go while data is created.
+    private Set<String> location(Site now) {
+        Set<String> all = new HashSet<>(firstLocation);
+        all.addAll(DataLocation.of(now.data.root()));
+        return all;
     }
 
     private static DataFacts.Interrupted interrupted(Site now) {

@@ -217,18 +217,31 @@ final class ServerLook {
 
     private LocalPostgres primary(Site site, SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
-        KnownTimeline present = new KnownTimeline(facts.startedAt(), timeline.value());
-        if (!present.equals(historyOf)) {
-            history = site.data.history(timeline);
-            historyOf = history == null ? null : present;
-        }
+
         return new LocalPostgres.Primary(
                 server(facts, timeline),
                 facts.position() == null ? Lsn.ZERO : facts.position(),
                 heeded(site, facts.synchronousStandbyNames()),
                 facts.synchronousCommit(),
-                history,
+                history(site, facts.startedAt(), timeline),
                 facts.controlTimeline() == timeline.value());
+    }
+
+    /// The history of the timeline that a running server is on; null when it is not known.
+    @Nullable TimelineHistory history(Site site, LocalPostgres seen) {
+        LocalPostgres.Server server = seen.running();
+        return server == null || server.timeline() == null
+                ? null
+                : history(site, server.postmasterStart(), server.timeline());
+    }
+
+    private @Nullable TimelineHistory history(Site site, Instant serverStart, Timeline timeline) {
+        KnownTimeline present = new KnownTimeline(serverStart, timeline.value());
+        if (!present.equals(historyOf)) {
+            history = site.data.history(timeline);
+            historyOf = history == null ? null : present;
+        }
+        return history;
     }
 
     /// The names of synchronous standbys; none while commits are not known to wait for them.

@@ -152,6 +152,16 @@ public sealed interface LocalPostgres {
         return control == null ? null : control.systemId();
     }
 
+    /// The latest timeline of the data; null when that can't be told.
+    default @Nullable Timeline timeline() {
+        Server server = running();
+        if (server != null) {
+            return server.timeline();
+        }
+        ControlData control = control();
+        return control == null ? null : control.latestTimeline();
+    }
+
     /// Accepts writes, or did when it was last asked and still lives.
     default boolean mayAcceptWrites() {
         return switch (this) {

@@ -1,7 +1,9 @@
 package io.tamada.ha.model;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a member publishes about itself in `/members/<name>`.
@@ -57,6 +59,12 @@ public record MemberStatus(
     /// The key of what [#progress] returns.
     public static final String PROGRESS = "progress";
 
+    /// The key of what [#location] returns.
+    public static final String LOCATION = "location";
+
+    /// The key of what [#dataTimeline] returns.
+    public static final String DATA_TIMELINE = "data_timeline";
+
     /// How the alarm of a demoted cluster begins whose last WAL is not in the archive.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
@@ -70,6 +78,20 @@ public record MemberStatus(
     /// nothing, or the member can't tell.
     public @Nullable String alarm() {
         return extra.at(ALARM) instanceof String text && !text.isBlank() ? text : null;
+    }
+
+    /// The member's [DataFacts#location]; empty when it does not publish one.
+    public Set<String> location() {
+        return extra.at(LOCATION) instanceof String text && !text.isBlank()
+                ? Set.copyOf(List.of(text.split(" ", -1)))
+                : Set.of();
+    }
+
+    /// The timeline of a member whose server does not answer yet but may lead once it does; else
+    /// null.
+    public @Nullable Timeline dataTimeline() {
+        long value = Values.integer(extra.at(DATA_TIMELINE)).orElse(0);
+        return value > 0 && value <= Integer.MAX_VALUE ? Timeline.of((int) value) : null;
     }
 
     /// Whether the WAL that the member needs next is gone at its source.

@@ -108,8 +108,11 @@ public final class Alarm {
         }
         MemberStatus me = last.member(seen.me().name());
         MemberStatus leader = last.leaderMember();
-        // One that streamed from the leader since has its data, whatever was found before.
-        boolean followed = me != null && "streaming".equals(me.replicationState());
+        // One that streamed from the leader since has its data, whatever was found before. One that
+        // can't be rewound was never pointed at the leader, and may stream from another diverged
+        // member.
+        boolean followed =
+                me != null && "streaming".equals(me.replicationState()) && !state.isForGood();
         if (followed || leader == null || seen.me().name().equals(leader.name())) {
             return null;
         }
@@ -130,6 +133,10 @@ public final class Alarm {
 
     static @Nullable String of(Observation seen, RewindState state) {
         return switch (state) {
+            case RewindState.Needed _ when isOnLaterTimeline(seen) ->
+                    "the data is on a later timeline than the leader's and is kept; if the DCS was restored from a backup, this"
+                            + " member has the latest commits; otherwise replace it with: "
+                            + reinit(seen);
             case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
                     mayCloneUnrewindable(seen)
                             ? null
@@ -159,6 +166,17 @@ public final class Alarm {
                     RewindState.Rewound _ ->
                     null;
         };
+    }
+
+    /// No failover leads back to an earlier timeline, so the leader may be the one that is wrong.
+    static boolean isOnLaterTimeline(Observation seen) {
+        MemberStatus leader =
+                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                        ? view.leaderMember()
+                        : null;
+        Timeline theirs = leader == null || !leader.isPrimary() ? null : leader.timeline();
+        Timeline mine = seen.postgres().timeline();
+        return theirs != null && mine != null && mine.isAfter(theirs);
     }
 
     private static String obstacle(MemberSettings me) {

@@ -120,8 +120,8 @@ final class BootstrapRules {
     Decision proceed(Deliberation d, Situation.Bootstrapping s) {
         return switch (d.memory.bootstrap) {
             case NONE, CREATING -> interrupted(d);
-            case STARTED -> started(d);
-            case FINISHED -> finished(d);
+            case STARTED -> started(d, s.view());
+            case FINISHED -> finished(d, s.view());
             case FAILED -> failed(d);
         };
     }
@@ -132,14 +132,14 @@ final class BootstrapRules {
         return failed(d);
     }
 
-    private static Decision started(Deliberation d) {
+    private static Decision started(Deliberation d, ClusterView view) {
         StandbyCluster source = d.seen.settings().standbyCluster();
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ ->
                     d.begin(Rule.POST_BOOTSTRAP, new PostgresTask.FinishBootstrap());
             case LocalPostgres.Standby _ when source != null -> {
                 d.memory.bootstrap = Memory.Bootstrap.FINISHED;
-                yield finished(d);
+                yield finished(d, view);
             }
             case LocalPostgres.Stopped _ when source != null && !d.memory.recovering -> {
                 d.memory.recovering = true;
@@ -167,7 +167,7 @@ final class BootstrapRules {
     }
 
     /// Everything is made. The store is told: identity first, then configuration, then who leads.
-    private static Decision finished(Deliberation d) {
+    private static Decision finished(Deliberation d, ClusterView view) {
         LocalPostgres.Server server = d.seen.postgres().running();
         if (server == null || isSomebodyElses(d)) {
             return interrupted(d);
@@ -179,6 +179,10 @@ final class BootstrapRules {
             return d.said(new Decision.Guard(Rule.BOOTSTRAP_GUARD, true));
         }
         if (d.notYet(Rule.BOOTSTRAP_IDENTITY)) {
+            Decision leftover = view.systemId() == null ? LeftoverKeys.delete(d, view) : null;
+            if (leftover != null) {
+                return leftover;
+            }
             return d.write(
                     Rule.BOOTSTRAP_IDENTITY,
                     new DcsEntry.Initialize(server.systemId()),

@@ -163,6 +163,11 @@ final class Comparison {
                             + a.timeline()
                             + ", beyond where the cluster left it");
         }
+        if (sync && !state.includes(peer)) {
+            return new Finding(
+                    Standing.OUT,
+                    peer + " is ahead at " + a.position() + " but is not synchronous");
+        }
         if (sync && state.isLeader(peer)) {
             return new Finding(
                     Standing.AHEAD, peer + " led before and is ahead at " + a.position());
@@ -194,7 +199,7 @@ final class Comparison {
         int theirs = a.tags().failoverPriority();
         FailoverRequest request = ElectionRules.dueRequest(view, d);
         boolean appointed = request != null && d.me().equals(request.target());
-        if (mayLead(peer, a) && equal && theirs > myPriority && !appointed && !(quorum && !voter)) {
+        if (mayLead(peer, a) && equal && theirs > myPriority && !appointed && !(sync && !voter)) {
             return peer.equals(formerLeader)
                     ? new Finding(Standing.CONFIRMS, peer + " has a higher priority but led before")
                     : new Finding(

@@ -46,6 +46,11 @@ final class Deliberation {
         return seen.settings().paused();
     }
 
+    /// What the DCS holds, with the keys that an election may have set aside.
+    ClusterView storedView() {
+        return ((StoreAnswer.Seen) seen.store()).view();
+    }
+
     boolean anotherLeads(ClusterView view) {
         return !view.isLeaderless() && !me().equals(view.leaderName());
     }

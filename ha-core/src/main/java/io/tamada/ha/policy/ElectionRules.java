@@ -78,6 +78,7 @@ final class ElectionRules {
         Decision lease =
                 tried == null && !foreign ? Votes.forLease(d, view, Rule.RETAKE_LEASE) : null;
         if (lease != null) {
+            LeaseVerification.takes(d);
             return lease;
         }
         if (d.paused()) {
@@ -89,7 +90,8 @@ final class ElectionRules {
 
     // ---- a standby
 
-    private Decision standby(Deliberation d, ClusterView view, LocalPostgres.Standby standby) {
+    private Decision standby(Deliberation d, ClusterView stored, LocalPostgres.Standby standby) {
+        ClusterView view = OutdatedDcs.trusted(d, stored);
         FailoverRequest request = dueRequest(view, d);
         Decision out = outOfRace(d, view, request);
         if (out != null) {
@@ -107,6 +109,8 @@ final class ElectionRules {
         boolean appointed = request != null && d.me().equals(request.target());
         boolean hasAll =
                 Handover.isComplete(d, view, request, standby.position())
+                        && d.memory.leaseDoubtedNanos == null
+                        && !OutdatedDcs.isOutdated(d, stored)
                         && !Candidates.quorumActive(d, view);
         if (appointed && (lossAccepted || hasAll)) {
             return appointed(d, view, standby, lossAccepted);
@@ -417,8 +421,10 @@ final class ElectionRules {
             Deliberation d,
             ClusterView view,
             LocalPostgres.Standby standby,
-            Collection<Peer> peers,
+            Collection<Peer> listed,
             @Nullable MemberName formerLeader) {
+        Set<MemberName> rivals = OutdatedDcs.rivals(d, d.storedView(), timeline(standby));
+        Collection<Peer> peers = withRivals(d, listed, rivals);
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {
             return question;
@@ -431,13 +437,30 @@ final class ElectionRules {
                 new Comparison(d, view, standby.position(), timeline(standby), formerLeader);
         return switch (comparison.with(peers)) {
             case Comparison.Verdict.Best() -> {
-                Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader);
+                Set<MemberName> unheard =
+                        OutdatedDcs.unheard(d, d.storedView(), standby.server().timeline());
+                if (!unheard.isEmpty()) {
+                    yield d.holdFor(SOON, Rule.DCS_OUTDATED, unheard);
+                }
+                Set<MemberName> awaited =
+                        LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
                 yield awaited.isEmpty()
                         ? acquire(d, view)
                         : d.holdFor(VERY_SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
             }
             case Comparison.Verdict.NotBest(String reason) -> notBest(d, reason);
         };
+    }
+
+    /// Whatever the keys say, a member on a later timeline is compared, and so is every member when
+    /// the keys are in doubt.
+    private static Collection<Peer> withRivals(
+            Deliberation d, Collection<Peer> listed, Set<MemberName> rivals) {
+        boolean doubted =
+                d.memory.leaseDoubtedNanos != null || OutdatedDcs.isOutdated(d, d.storedView());
+        return Candidates.everybody(d, d.storedView()).values().stream()
+                .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
+                .toList();
     }
 
     /// Names the members whose position does not matter.
@@ -469,8 +492,11 @@ final class ElectionRules {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
         }
         d.memory.wonRequest = view.failover() == null ? null : view.failover().revision();
-        Decision lease = Votes.forLease(d, view, Rule.WIN_RACE);
-        return lease == null ? Votes.tooFew(d, view) : lease;
+        Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
+        if (lease instanceof Decision.Coordinate) {
+            LeaseVerification.trust(d);
+        }
+        return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }
 
     private static Decision notBest(Deliberation d, String reason) {

@@ -47,6 +47,11 @@ public final class HaPolicy {
     }
 
     private Decision decide(Deliberation d) {
+        Decision duplicate = DuplicateName.decide(d);
+        if (duplicate != null) {
+            return duplicate;
+        }
+
         return switch (Situation.of(d.seen)) {
             case Situation.Leaving s -> leaving.decide(d, s);
             case Situation.StoreSilent s -> outage.decide(d, s);
@@ -67,11 +72,13 @@ public final class HaPolicy {
                             () -> requests.decide(d, s.view()),
                             () -> InterruptedWorkRules.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
+                            () -> LeaseVerification.decide(d, s.view()),
                             () -> recovery.decide(d, s));
             case Situation.Leading s ->
                     first(
                             () -> lease.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
+                            () -> LeaseVerification.decide(d, s.view()),
                             () -> leader.decide(d, s),
                             () -> requests.decide(d, s.view()),
                             () -> leader.routine(d, s));

@@ -70,8 +70,29 @@ final class IdentityRules {
         }
         boolean mine = d.seen.lease() != null || view.isLeaderless();
         if (mine && d.notYet(Rule.CLAIM_CLUSTER)) {
+            Decision leftover = isNewIncarnation(d, view) ? LeftoverKeys.delete(d, view) : null;
+            if (leftover != null) {
+                return leftover;
+            }
             return d.write(Rule.CLAIM_CLUSTER, new DcsEntry.Initialize(local), when, local);
         }
         return null;
+    }
+
+    /// An operator has removed `/initialize` and started this agent on the data of a primary, as
+    /// after an upgrade or a restore. A cluster that merely lost the key has members that run, or
+    /// has led under this agent.
+    private static boolean isNewIncarnation(Deliberation d, ClusterView view) {
+        LocalPostgres postgres = d.seen.postgres();
+        boolean primary =
+                postgres instanceof LocalPostgres.Primary
+                        || (postgres instanceof LocalPostgres.Stopped s
+                                && OutdatedDcs.isPrimaryData(s));
+        ClusterView last = d.memory.lastHealthy;
+        return primary
+                && d.memory.leaseTrustedNanos == null
+                && (last == null || last.leader().isHeldBy(d.me()))
+                && view.members().values().stream()
+                        .noneMatch(m -> m.isRunning() && !m.name().equals(d.me()));
     }
 }

@@ -61,7 +61,10 @@ final class LeaderNews {
         if (stored != null
                 && !stored.isEmpty()
                 && stored.last().parent().value() == timeline - 1
-                && stored.last().isComplete()) {
+                && stored.last().isComplete()
+                && (p.history() == null
+                        || p.history().isEmpty()
+                        || OutdatedDcs.isSame(stored.last(), p.history().last()))) {
             return null;
         }
         return p.history() == null ? null : annotated(d, p.history(), stored);

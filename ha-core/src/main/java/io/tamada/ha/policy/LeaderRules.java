@@ -76,8 +76,7 @@ final class LeaderRules {
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
     }
 
-    private static Decision stepDown(
-            Deliberation d, SteppingDown.Why why, Rule rule, Object... details) {
+    static Decision stepDown(Deliberation d, SteppingDown.Why why, Rule rule, Object... details) {
         d.memory.steppingDown = new SteppingDown(why, null, d.seen.now(), null);
         d.memory.rewind = new RewindState.Check();
         return d.begin(

@@ -15,6 +15,7 @@ final class LeaseRules {
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
         if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain(d)) {
+            LeaseVerification.takes(d);
             return regain(d, view);
         }
         return d.seen.lease() == null ? null : FailsafeDuty.prove(d, view);

@@ -30,14 +30,25 @@ final class LivePeers {
     }
 
     /// Whom the best of those who answered still waits for. In synchronous mode it has every
-    /// acknowledged commit anyway.
+    /// acknowledged commit anyway, unless the keys are in doubt.
+    ///
+    /// @param rivals members on a timeline that the DCS does not know: they get the time for a
+    ///   start
     static Set<MemberName> awaitedInRace(
             Deliberation d,
             ClusterView view,
             Collection<Peer> peers,
-            @Nullable MemberName formerLeader) {
+            @Nullable MemberName formerLeader,
+            Set<MemberName> rivals) {
         Set<MemberName> awaited = new TreeSet<>();
-        if (!Candidates.syncActive(d, view) && !ElectionRules.raceLasts(d, limit(d))) {
+        if (!ElectionRules.raceLasts(d, d.startTimeout())) {
+            unanswered(d, view, peers)
+                    .map(MemberStatus::name)
+                    .filter(rivals::contains)
+                    .forEach(awaited::add);
+        }
+        boolean safe = Candidates.syncActive(d, view) && d.memory.leaseDoubtedNanos == null;
+        if (!safe && !ElectionRules.raceLasts(d, limit(d))) {
             unanswered(d, view, peers)
                     .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
                     .map(MemberStatus::name)

@@ -57,6 +57,13 @@ import org.jspecify.annotations.Nullable;
 ///   was silent
 /// @param firstTurnNanos when the first turn was: what happened before is forgotten; null before it
 /// @param senders what casts doubt on the WAL senders of this primary
+/// @param dcs what the keys in the DCS are checked against
+/// @param leaseTrustedNanos when this member last won or held a lease that it need not verify; null
+///   when another has led since
+/// @param leaseDoubtedNanos since when it has had a leader key that it found rather than won; null
+///   when that is settled
+/// @param nameTakenNanos since when its member key has belonged to another data directory; null
+///   when it does not
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -90,7 +97,11 @@ public record Memory(
         @Nullable Long syncDutyReleasedAtNanos,
         boolean startedWithoutStore,
         @Nullable Long firstTurnNanos,
-        SenderMemory senders) {
+        SenderMemory senders,
+        DcsMemory dcs,
+        @Nullable Long leaseTrustedNanos,
+        @Nullable Long leaseDoubtedNanos,
+        @Nullable Long nameTakenNanos) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -109,8 +120,9 @@ public record Memory(
 
     public Memory {
         slotsSeen = Map.copyOf(slotsSeen);
-        // Journals of earlier releases do not have it.
+        // Journals of earlier releases do not have these.
         senders = Objects.requireNonNullElse(senders, SenderMemory.NONE);
+        dcs = Objects.requireNonNullElse(dcs, DcsMemory.NONE);
     }
 
     /// This memory, with PostgreSQL's configuration to be written again.
@@ -155,6 +167,10 @@ public record Memory(
         d.startedWithoutStore = startedWithoutStore;
         d.firstTurnNanos = firstTurnNanos;
         d.senders = senders;
+        d.dcs = dcs;
+        d.leaseTrustedNanos = leaseTrustedNanos;
+        d.leaseDoubtedNanos = leaseDoubtedNanos;
+        d.nameTakenNanos = nameTakenNanos;
         return d;
     }
 
@@ -195,6 +211,14 @@ public record Memory(
 
         SenderMemory senders = SenderMemory.NONE;
 
+        DcsMemory dcs = DcsMemory.NONE;
+
+        @Nullable Long leaseTrustedNanos;
+
+        @Nullable Long leaseDoubtedNanos;
+
+        @Nullable Long nameTakenNanos;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -229,7 +253,11 @@ public record Memory(
                     syncDutyReleasedAtNanos,
                     startedWithoutStore,
                     firstTurnNanos,
-                    senders);
+                    senders,
+                    dcs,
+                    leaseTrustedNanos,
+                    leaseDoubtedNanos,
+                    nameTakenNanos);
         }
     }
 }

@@ -22,6 +22,8 @@ final class Recollection {
         }
         // In every round: what this member has just written belongs to it.
         if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
+            OutdatedDcs.remember(d, view);
+            LeaseVerification.remember(d, view);
             if (!view.isLeaderless()) {
                 if (d.memory.lastHealthy == null) {
                     restarted(d, view);

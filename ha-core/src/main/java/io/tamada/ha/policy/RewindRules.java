@@ -63,7 +63,9 @@ final class RewindRules {
                 yield null;
             }
             case Divergence.Diverged(String reason, boolean rewindable) -> {
-                d.memory.rewind = new RewindState.Needed(reason, rewindable);
+                d.memory.rewind =
+                        new RewindState.Needed(
+                                reason, rewindable && !Alarm.isOnLaterTimeline(d.seen));
                 yield null;
             }
             case Divergence.Undecided(String problem) -> undecided(d, problem);
@@ -96,6 +98,10 @@ final class RewindRules {
     private static @Nullable Decision repair(
             Deliberation d, ClusterView view, Upstream source, RewindState.Needed needed) {
         String reason = needed.reason();
+        if (Alarm.isOnLaterTimeline(d.seen)) {
+            alarm(d);
+            return d.hold(Rule.NEWER_TIMELINE_KEPT);
+        }
         if (needed.isForGood()) {
             return twoBranchesOfOneNumber(d, source, reason);
         }

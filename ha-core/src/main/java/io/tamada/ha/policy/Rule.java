@@ -15,6 +15,17 @@ public enum Rule {
             Topic.THE_LEASE,
             "the leader key carries my name from before: asking for the lease again"),
 
+    RELEASE_FOR_ELECTION(
+            Topic.THE_LEASE,
+            "released the leader key: it carried my name, but a standby has to win an election"),
+    SUPERSEDED(Topic.THE_LEASE, "giving up the leader key, which is older than the cluster: %s"),
+    WAIT_FOR_OWN_KEY(
+            Topic.THE_LEASE,
+            "my member key was written from another machine or before a reboot: waiting for it to expire"),
+    DUPLICATE_NAME(
+            Topic.THE_LEASE,
+            "Can't start; there is already a node named '{me}' running: give this member a name of its own"),
+
     // ---- Does the data belong to this cluster?
     DATA_BROKEN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
@@ -34,6 +45,9 @@ public enum Rule {
     PRIMARY_FIRST(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
             "the cluster is unknown to the store and this is a standby: start the agent on the primary first"),
+    DELETE_LEFTOVER_KEY(
+            Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
+            "deleting the key /%s of an earlier cluster of this name"),
     CLAIM_CLUSTER(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
             "telling the store that this cluster has system identifier %s"),
@@ -127,6 +141,9 @@ public enum Rule {
     DIVERGED_FOR_GOOD(
             Topic.DIVERGENCE,
             "not following: the data has diverged in a way that only a reinitialize mends: %s"),
+    NEWER_TIMELINE_KEPT(
+            Topic.DIVERGENCE,
+            "not following and not rewinding: this data is on a later timeline than the leader"),
     CLONE_DIVERGED(Topic.DIVERGENCE, "reinitializing due to diverged timelines: %s"),
     CLONE_AFTER_REWIND_FAILED(Topic.DIVERGENCE, "reinitializing because pg_rewind failed: %s"),
 
@@ -174,6 +191,10 @@ public enum Rule {
     POSITIONS_NOT_FINAL(Topic.NOBODY_LEADS, "waiting for final WAL positions of the others"),
     WAIT_FOR_LIVE_PEERS(
             Topic.NOBODY_LEADS, "waiting for the WAL position of %s, which may be ahead"),
+    DCS_OUTDATED(
+            Topic.NOBODY_LEADS,
+            "not promoting: the DCS is older than the data, and %s may have commits that I lack;"
+                    + " start them, or accept the loss with tamadactl failover"),
     WIN_RACE(Topic.NOBODY_LEADS, "asking for the lease as the healthiest member"),
     LOST_RACE(Topic.NOBODY_LEADS, "did not get the lease; looking who did"),
     NOT_THE_HEALTHIEST(

@@ -17,7 +17,9 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Alarm;
+import io.tamada.ha.policy.DuplicateName;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -185,10 +188,13 @@ final class StatusBoard {
                         new TurnEnd(
                                 world.time().nanos(), nextLook, times, step.memory().generation()));
         show(now);
-        if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
+        if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                && !DuplicateName.isTaken(seen)) {
             var timings = seen.settings().timings();
             publisher.publish(
-                    view,
+                    DuplicateName.isForeign(seen)
+                            ? view.toBuilder().withoutMember(world.name()).build()
+                            : view,
                     member(now, seen),
                     seen.lease() != null,
                     timings.ttl(),
@@ -363,6 +369,15 @@ final class StatusBoard {
         own.put(MemberStatus.SOFTWARE, software);
         if (now.alarm() != null) {
             own.put(MemberStatus.ALARM, now.alarm());
+        }
+        if (!seen.data().location().isEmpty()) {
+            own.put(MemberStatus.LOCATION, String.join(" ", new TreeSet<>(seen.data().location())));
+        }
+        Timeline timeline = now.postgres().timeline();
+        boolean aboutToRun =
+                now.postgres().running() == null && now.alarm() == null && !now.watchdogFailed();
+        if (timeline != null && aboutToRun) {
+            own.put(MemberStatus.DATA_TIMELINE, timeline.value());
         }
         if (seen.missingWal() != null) {
             own.put(MemberStatus.MISSING_WAL, true);

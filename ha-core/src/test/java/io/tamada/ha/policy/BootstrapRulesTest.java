@@ -9,6 +9,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LocalPostgres;
@@ -257,9 +258,17 @@ class BootstrapRulesTest {
 
     private static Given making(Memory.Bootstrap phase) {
         return unborn().initialization(CLAIMED)
-                .store(v -> v.config(null))
+                .store(v -> v.config(null).status(ClusterStatus.UNKNOWN))
                 .configMissing()
                 .remember(m -> m.bootstrap = phase);
+    }
+
+    @Test
+    void a_new_cluster_is_announced_after_the_keys_of_an_earlier_one_are_gone() {
+        Turn turn = making(Memory.Bootstrap.FINISHED).primary().history(500).turn();
+        assertThat(turn.rules())
+                .containsSubsequence(Rule.DELETE_LEFTOVER_KEY, Rule.BOOTSTRAP_IDENTITY);
+        assertThat(turn.after().view.timeline()).isZero();
     }
 
     @Test

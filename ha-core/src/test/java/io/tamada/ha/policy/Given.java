@@ -786,6 +786,12 @@ final class Given {
                 if (result.isApplied() && key.equals(DcsKey.SYNC)) {
                     store(v -> v.sync(new Versioned<>(SyncState.EMPTY, ClusterView.ABSENT)));
                 }
+                if (result.isApplied() && key.equals(DcsKey.STATUS)) {
+                    store(v -> v.status(ClusterStatus.UNKNOWN));
+                }
+                if (result.isApplied() && key.equals(DcsKey.HISTORY)) {
+                    store(v -> v.history(null));
+                }
                 if (result.isApplied() && key.equals(DcsKey.INITIALIZE)) {
                     store(v -> v.initialization(new Initialization.Absent()));
                 }

@@ -541,7 +541,7 @@ class LeaderRulesTest {
 
     @Test
     void a_key_that_carries_my_name_from_before_is_taken_over() {
-        given().leader("a").primary().turn().goes(Rule.LEASE_REGAINED, Rule.LEADS);
+        given().leader("a").primary().turn().goes(Rule.LEASE_REGAINED, Rule.ASK_PEERS, Rule.LEADS);
     }
 
     @Test

@@ -1,0 +1,199 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.primaryAt;
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// The DCS is from a backup, or from another incarnation of the cluster.
+class OutdatedDcsRulesTest {
+
+    private static DataFacts timelines(long... ends) {
+        return new DataFacts(
+                Set.of(), given().history(ends).view.history(), DataFacts.Interrupted.NOTHING);
+    }
+
+    /// The leader key has this member's name, and its agent has just started.
+    private static Given findsItsKey() {
+        return given().leader("a").member("b", m -> m.role(MemberRole.REPLICA));
+    }
+
+    /// It follows timeline 2, which the DCS has never heard of.
+    private static Given aheadOfTheDcs() {
+        return given().config("synchronous_mode", true)
+                .sync("c", "b", 0)
+                .nobodyLeads()
+                .postgres(Given.standby(2, 1000, Upstream.none(), null))
+                .data(timelines(500));
+    }
+
+    private static ConfigDocument stoppedOn(int timeline) {
+        return ConfigDocument.of(Map.of(MemberStatus.DATA_TIMELINE, timeline));
+    }
+
+    @Test
+    void a_standby_is_not_promoted_on_a_key_that_it_found() {
+        findsItsKey().turn().passes(Rule.RELEASE_FOR_ELECTION).never(Rule.PROMOTE);
+    }
+
+    @Test
+    void a_crashed_primary_does_not_start_when_a_peer_is_on_a_later_timeline() {
+        findsItsKey()
+                .down(ControlData.State.IN_PRODUCTION)
+                .peer("b", standbyAt(2000).timeline(2))
+                .turn()
+                .passes(Rule.SUPERSEDED)
+                .never(Rule.START_CRASHED_PRIMARY);
+        findsItsKey()
+                .down(ControlData.State.IN_PRODUCTION)
+                .member("c", m -> m.state(PostgresState.STOPPED).extra(stoppedOn(2)))
+                .turn()
+                .passes(Rule.SUPERSEDED);
+    }
+
+    @Test
+    void a_crashed_primary_starts_when_the_peers_have_had_their_time() {
+        Given primary =
+                findsItsKey().down(ControlData.State.IN_PRODUCTION).peer("b", standbyAt(1000));
+
+        primary.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        primary.later(Duration.ofSeconds(6)).turn().ends(Rule.START_CRASHED_PRIMARY);
+    }
+
+    @Test
+    void a_running_primary_keeps_its_key_unless_it_is_superseded() {
+        findsItsKey().primary().turn().ends(Rule.LEADS);
+        findsItsKey()
+                .primary()
+                .peer("b", primaryAt(2000).timeline(2))
+                .turn()
+                .begins(Rule.SUPERSEDED, PostgresTask.Stop.class);
+    }
+
+    @Test
+    void a_synchronous_standby_yields_to_a_later_timeline_outside_the_sync_key() {
+        Given candidate = given().config("synchronous_mode", true).sync("b", "a", 0).nobodyLeads();
+
+        candidate
+                .member("c", m -> m.state(PostgresState.STOPPED).extra(stoppedOn(2)))
+                .turn()
+                .holds(Rule.WAIT_FOR_LIVE_PEERS);
+        candidate.peer("c", standbyAt(2000).timeline(2)).turn().holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_standby_ahead_of_the_dcs_needs_to_hear_every_member() {
+        aheadOfTheDcs().peer("c", standbyAt(400)).turn().holds(Rule.DCS_OUTDATED).because("[b]");
+        aheadOfTheDcs()
+                .peer("c", standbyAt(400))
+                .peer("b", standbyAt(900).timeline(2))
+                .turn()
+                .passes(Rule.WIN_RACE);
+        aheadOfTheDcs().failoverTo("a").turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void the_member_that_wrote_the_timeline_needs_nobody() {
+        aheadOfTheDcs()
+                .remember(m -> m.dcs = m.dcs.leading(Timeline.of(2)))
+                .later(Duration.ofMinutes(5))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_promotion_that_skipped_a_timeline_number_is_no_sign_of_a_backup() {
+        aheadOfTheDcs()
+                .history(500)
+                .postgres(Given.standby(4, 1000, Upstream.none(), null))
+                .turn()
+                .holds(Rule.NOT_SYNCHRONOUS);
+    }
+
+    @Test
+    void a_sync_key_that_has_gone_back_with_the_position_is_not_believed() {
+        Given standby = given().config("synchronous_mode", true).sync("b", "c", 0);
+        standby.turn();
+
+        standby.sync("b", "a", 0)
+                .optime(900)
+                .nobodyLeads()
+                .peer("c", standbyAt(1000))
+                .turn()
+                .holds(Rule.DCS_OUTDATED);
+    }
+
+    @Test
+    void data_on_a_later_timeline_than_the_leader_is_neither_rewound_nor_replaced() {
+        MemberSettings removing =
+                new MemberSettings(
+                        Given.A,
+                        Given.api("a"),
+                        Given.conn("a"),
+                        Tags.NONE,
+                        true,
+                        true,
+                        true,
+                        true,
+                        false,
+                        false);
+        given().settings(_ -> removing)
+                .down(Given.control(ControlData.State.SHUT_DOWN, 2))
+                .compared(new Divergence.Diverged("later"))
+                .turn()
+                .holds(Rule.NEWER_TIMELINE_KEPT)
+                .because("restored from a backup");
+    }
+
+    @Test
+    void upgraded_data_starts_without_the_keys_of_the_old_cluster() {
+        Given upgraded =
+                given().without("b")
+                        .without("c")
+                        .leader(null)
+                        .remember(m -> m.lastHealthy = null)
+                        .initialization(new Initialization.Absent())
+                        .history(500, 900)
+                        .store(v -> v.sync(SyncState.of(Given.B, Set.of(Given.C), 0)))
+                        .down(Given.shutDown());
+
+        upgraded.turn()
+                .goes(
+                        Rule.DELETE_LEFTOVER_KEY,
+                        Rule.DELETE_LEFTOVER_KEY,
+                        Rule.DELETE_LEFTOVER_KEY,
+                        Rule.CLAIM_CLUSTER,
+                        Rule.START_STANDBY);
+        assertThat(upgraded.view.timeline()).isZero();
+        assertThat(upgraded.view.sync().value().isActive()).isFalse();
+    }
+
+    @Test
+    void a_running_cluster_that_lost_initialize_keeps_its_keys() {
+        given().iLead()
+                .primary()
+                .initialization(new Initialization.Absent())
+                .turn()
+                .never(Rule.DELETE_LEFTOVER_KEY)
+                .passes(Rule.CLAIM_CLUSTER);
+    }
+}
