@@ -107,7 +107,7 @@ final class Agents implements Supervisor {
                         Duration.ofSeconds(setup.ttlSeconds()),
                         new ReentrantLock(),
                         decoder);
-        String url = machine.name();
+        String url = machine.member().value();
         MemberSettings me =
                 new MemberSettings(
                         machine.member(),

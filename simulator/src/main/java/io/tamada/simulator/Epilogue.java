@@ -5,6 +5,7 @@ import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.world.Clients;
+import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.World;
 import java.time.Duration;
@@ -57,6 +58,7 @@ final class Epilogue {
                 this::wakeTheAgentBeforeItsServer,
                 this::holdUpTheWinner,
                 this::loseTheLeaderKey,
+                this::oneOperatorError,
                 this::loseTwoLeadersInARow);
     }
 
@@ -195,6 +197,57 @@ final class Epilogue {
         }
         clients.pauseBetweenWrites(pause);
         pass(4 * ttl);
+    }
+
+    /// One for each cluster, so that its life does not get much longer.
+    private void oneOperatorError() {
+        Machine leader = await(m -> m.postgres().isWritable());
+        Machine standby = await(m -> m.postgres().isStreaming());
+        if (leader == null || standby == null) {
+            return;
+        }
+        switch (random().nextInt(5)) {
+            case 0 -> restoreTheStore(leader, standby);
+            case 1 -> begin(new Fault.DuplicateMember(leader.name()), 0, 3 * ttl);
+            case 2 -> switchOverToAStandbyThatStops(standby);
+            case 3 -> overrideTheNames(leader);
+            default -> interruptTheRepair(leader);
+        }
+        pass(3 * ttl + SECOND);
+    }
+
+    /// The backup is from before a switchover, and the old leader has fallen behind since.
+    private void restoreTheStore(Machine old, Machine standby) {
+        begin(new Fault.BackUpStore(), 0, 0);
+        begin(new Fault.StopStreaming(old.name()), 0, 6 * ttl);
+        begin(new Fault.Switchover(standby.name()), SECOND, 0);
+        if (await(m -> m != old && m.postgres().isWritable()) != null) {
+            pass(ttl + 5 * SECOND);
+            begin(new Fault.RestoreStore(), 0, 0);
+        }
+    }
+
+    private void switchOverToAStandbyThatStops(Machine standby) {
+        begin(new Fault.StopStreaming(standby.name()), random().nextLong(SECOND), 3 * ttl);
+        begin(new Fault.Switchover(standby.name()), 0, 0);
+    }
+
+    /// The standbys are away while commits do not wait for them, and then the primary is lost.
+    private void overrideTheNames(Machine leader) {
+        members.forEach(m -> begin(new Fault.StopStreaming(m), 0, 4 * ttl));
+        begin(new Fault.OverrideSyncNames(leader.name()), 2 * SECOND, 0);
+        pass(ttl + 2 * SECOND);
+        begin(new Fault.PowerOff(leader.name()), 0, 3 * ttl);
+    }
+
+    /// The old primary loses its power again at some step of its rewind or clone.
+    private void interruptTheRepair(Machine old) {
+        begin(new Fault.Isolate(old.name(), false), 0, 3 * ttl);
+        pass(3 * ttl);
+        if (await(m -> m.postgres().disk() instanceof DataDirectory data && !data.isConsistent())
+                != null) {
+            begin(new Fault.PowerOff(old.name()), random().nextLong(SECOND), ttl);
+        }
     }
 
     private RandomGenerator random() {

@@ -89,14 +89,24 @@ final class Liveness {
                 Long before = helped.get(m);
                 if ((before == null || now - before >= HELP_AGAIN)
                         && !m.postgres().isStreaming()
-                        && (m.postgres().lacksLog()
-                                || (!setup.divergedMayGo()
-                                        && isBeyondRewind(m.postgres(), leader.postgres())))) {
+                        && needsHelp(m.postgres(), leader.postgres())) {
                     helped.put(m, now);
                     operators.reinitialize(m);
                 }
             }
         }
+    }
+
+    private boolean needsHelp(PostgresServer server, PostgresServer leader) {
+        DataDirectory mine = server.disk();
+        DataDirectory theirs = leader.disk();
+        if (mine == null || theirs == null) {
+            return false;
+        }
+        return server.lacksLog()
+                || mine.branch().timeline() > theirs.branch().timeline()
+                || (!setup.divergedMayGo()
+                        && (!mine.isConsistent() || isBeyondRewind(server, leader)));
     }
 
     private boolean isBeyondRewind(PostgresServer server, PostgresServer leader) {

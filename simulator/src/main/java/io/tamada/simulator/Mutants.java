@@ -77,6 +77,7 @@ final class Mutants {
         all.addAll(whenToStop());
         all.addAll(whatToDoWithData());
         all.addAll(PortMutants.all());
+        all.addAll(TrustingMutants.all());
         return List.copyOf(all);
     }
 

@@ -5,21 +5,11 @@ import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.fault.Operators;
-import io.tamada.simulator.invariant.GuardIsLastResort;
-import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
-import io.tamada.simulator.invariant.LeaseHonoured;
-import io.tamada.simulator.invariant.NoConfirmedCommitLost;
-import io.tamada.simulator.invariant.NofailoverHonoured;
-import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
-import io.tamada.simulator.invariant.OneBootstrap;
-import io.tamada.simulator.invariant.OneWritablePrimary;
-import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.World;
-import io.tamada.simulator.world.WorldObserver;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -75,17 +65,7 @@ public final class Simulation {
         this.faults = new FaultInjector(world, agents, operators);
         this.clients = new Clients(world, PAUSE);
         setup.members().forEach(world::addMachine);
-        List.<WorldObserver>of(
-                        new OneWritablePrimary(judgement),
-                        new LeaseHonoured(judgement),
-                        new GuardStandsDown(judgement),
-                        new GuardIsLastResort(judgement, faults::excuses),
-                        new TimelineGrows(judgement),
-                        new NoConfirmedCommitLost(judgement),
-                        new OneBootstrap(judgement),
-                        new NofailoverHonoured(judgement, setup::tagsOf),
-                        new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
-                .forEach(world::observe);
+        Invariants.watch(world, judgement, faults, setup);
         this.liveness = new Liveness(world, clients, judgement, operators, setup);
         this.epilogue = new Epilogue(world, judgement, faults, clients, PAUSE, setup);
     }

@@ -12,16 +12,7 @@ import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.fault.Operators;
-import io.tamada.simulator.invariant.GuardIsLastResort;
-import io.tamada.simulator.invariant.GuardStandsDown;
 import io.tamada.simulator.invariant.Judgement;
-import io.tamada.simulator.invariant.LeaseHonoured;
-import io.tamada.simulator.invariant.NoConfirmedCommitLost;
-import io.tamada.simulator.invariant.NofailoverHonoured;
-import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
-import io.tamada.simulator.invariant.OneBootstrap;
-import io.tamada.simulator.invariant.OneWritablePrimary;
-import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.Violation;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Clients;
@@ -30,7 +21,6 @@ import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.World;
-import io.tamada.simulator.world.WorldObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -78,17 +68,7 @@ final class Scenario {
         Operators operators = new Operators(world, judgement);
         faults = new FaultInjector(world, agents, operators);
         liveness = new Liveness(world, clients, judgement, operators, setup);
-        List.<WorldObserver>of(
-                        new OneWritablePrimary(judgement),
-                        new LeaseHonoured(judgement),
-                        new GuardStandsDown(judgement),
-                        new GuardIsLastResort(judgement, faults::excuses),
-                        new TimelineGrows(judgement),
-                        new NoConfirmedCommitLost(judgement),
-                        new OneBootstrap(judgement),
-                        new NofailoverHonoured(judgement, setup::tagsOf),
-                        new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
-                .forEach(world::observe);
+        Invariants.watch(world, judgement, faults, setup);
         if (startInOrder) {
             for (String member : setup.members()) {
                 agents.start(machine(member));

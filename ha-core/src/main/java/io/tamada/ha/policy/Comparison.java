@@ -105,7 +105,8 @@ final class Comparison {
         if (!a.inRecovery()) {
             return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
         }
-        if (mayLead(peer, a)
+        // One that the keys exclude may know that they are outdated.
+        if ((sync || !a.tags().noFailover())
                 && a.timeline() != null
                 && timeline > 0
                 && a.timeline().value() > timeline) {

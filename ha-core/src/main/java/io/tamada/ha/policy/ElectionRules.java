@@ -446,7 +446,7 @@ final class ElectionRules {
                         LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
                 yield awaited.isEmpty()
                         ? acquire(d, view)
-                        : d.holdFor(VERY_SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+                        : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
             }
             case Comparison.Verdict.NotBest(String reason) -> notBest(d, reason);
         };

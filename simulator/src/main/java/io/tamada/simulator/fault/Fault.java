@@ -59,6 +59,22 @@ public sealed interface Fault {
     /// promises hold only while members can ask each other.
     record LoseLeaderKey(boolean withSessions) implements Fault {}
 
+    /// A backup of the store is taken.
+    record BackUpStore() implements Fault {}
+
+    /// The store returns from that backup. Promises hold only while members can ask each other.
+    record RestoreStore() implements Fault {}
+
+    /// A copy of the machine runs, with its disk, member name and advertised addresses.
+    record DuplicateMember(String machine) implements Fault {}
+
+    /// The standby is well and answers, but no source lets it replicate.
+    record StopStreaming(String machine) implements Fault {}
+
+    /// Somebody empties `synchronous_standby_names` with `ALTER SYSTEM`. Promises hold again once
+    /// the agent has had a cycle.
+    record OverrideSyncNames(String machine) implements Fault {}
+
     /// Messages to and from an address take up to so much longer.
     record SlowNetwork(String address, Duration upTo) implements Fault {}
 

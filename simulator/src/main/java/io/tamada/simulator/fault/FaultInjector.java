@@ -15,6 +15,7 @@ import java.util.TreeSet;
 /// Makes faults happen, and heals them.
 public final class FaultInjector {
 
+    private static final String COPY = "-copy";
     private static final long REMOVED_OFF_NANOS = 60_000_000_000L;
 
     /// How long after a fault its victim may still be busy with it.
@@ -112,6 +113,13 @@ public final class FaultInjector {
             case Fault.SilentStore() -> world.store().silence(true);
             case Fault.LoseLeaderKey(boolean withSessions) ->
                     world.store().loseLeaderKey(withSessions);
+            case Fault.BackUpStore() -> world.store().backUp();
+            case Fault.RestoreStore() -> operators.restoreStore();
+            case Fault.DuplicateMember(String name) ->
+                    supervisor.start(world.addCopy(name + COPY, machine(name)));
+            case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(true);
+            case Fault.OverrideSyncNames(String name) ->
+                    machine(name).postgres().overrideSyncNames("");
             case Fault.LateAnswers(String name, var by) ->
                     network.delay(Network.STORE, name, by.toNanos());
             case Fault.SlowNetwork(String address, var upTo) ->
@@ -184,6 +192,8 @@ public final class FaultInjector {
             case Fault.Isolate(String name, boolean fromClients) ->
                     isolate(name, fromClients, false);
             case Fault.SilentStore() -> world.store().silence(false);
+            case Fault.DuplicateMember(String name) -> machine(name + COPY).takeOutOfService();
+            case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(false);
             case Fault.LateAnswers(String name, _) -> network.delay(Network.STORE, name, 0);
             case Fault.SlowNetwork(String address, _) -> network.slow(address, 0);
             case Fault.LossyNetwork _ -> network.disturb(0, 0);
@@ -194,6 +204,9 @@ public final class FaultInjector {
             case Fault.Pause() -> operators.pause(false);
             case Fault.Configure(String setting, _) -> operators.restore(setting);
             case Fault.CrashPostgres _,
+                    Fault.BackUpStore _,
+                    Fault.RestoreStore _,
+                    Fault.OverrideSyncNames _,
                     Fault.RemoveLog _,
                     Fault.LoseLeaderKey _,
                     Fault.AddMember _,
@@ -267,6 +280,7 @@ public final class FaultInjector {
             m.clock().runAt(1);
             m.thaw();
             m.postgres().hang(false);
+            m.postgres().refuseStream(false);
             m.postgres().slowDown(0);
             AgentProcess agent = m.agent();
             if (agent != null && agent.process().isFrozen()) {

@@ -180,7 +180,10 @@ public final class FaultPlan {
                             ? new Fault.HangPostgres(machine())
                             : new Fault.RemoveLog(machine());
             case 10, 11 -> new Fault.CutFromStore(machine(), direction());
-            case 12 -> new Fault.CutFromPeer(machine(), machine(), direction());
+            case 12 ->
+                    random.nextBoolean()
+                            ? new Fault.CutFromPeer(machine(), machine(), direction())
+                            : new Fault.StopStreaming(machine());
             case 13, 14 -> new Fault.Isolate(machine(), random.nextBoolean());
             case 15 -> new Fault.SilentStore();
             case 16 ->

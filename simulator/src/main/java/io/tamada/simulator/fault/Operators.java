@@ -80,6 +80,11 @@ public final class Operators {
         world.store().force("failover", ClusterCodec.encode(new DcsEntry.Failover(request)));
     }
 
+    void restoreStore() {
+        judgement.storeIsRestored();
+        world.store().restore();
+    }
+
     void restart(Machine machine) {
         with(machine, node -> node.request(new OperatorRequest.Restart(RestartFilter.NONE)));
     }

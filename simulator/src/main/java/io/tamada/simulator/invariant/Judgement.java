@@ -28,6 +28,7 @@ public final class Judgement {
     private final TreeMap<String, Long> wipeAccepted = new TreeMap<>();
     private long pausedUntilNanos;
     private long failovers;
+    private long restoredUntilNanos;
 
     public Judgement(World world) {
         this.world = world;
@@ -87,6 +88,17 @@ public final class Judgement {
 
     boolean isPaused() {
         return world.scheduler().nowNanos() < pausedUntilNanos;
+    }
+
+    /// The store has returned from a backup.
+    public void storeIsRestored() {
+        restoredUntilNanos =
+                world.scheduler().nowNanos()
+                        + settings(view()).timings().ttl().multipliedBy(3).toNanos();
+    }
+
+    boolean wasStoreJustRestored() {
+        return world.scheduler().nowNanos() < restoredUntilNanos;
     }
 
     /// What the store holds at this instant.

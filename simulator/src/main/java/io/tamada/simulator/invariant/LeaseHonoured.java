@@ -16,7 +16,7 @@ public final class LeaseHonoured extends Watching {
 
     @Override
     public void acknowledged(PostgresServer server, Branch branch, long position) {
-        if (judgement().isPaused()) {
+        if (judgement().isPaused() || judgement().wasStoreJustRestored()) {
             return;
         }
         String leader = world().store().value("leader");

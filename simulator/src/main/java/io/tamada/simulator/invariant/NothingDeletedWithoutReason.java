@@ -61,6 +61,7 @@ public final class NothingDeletedWithoutReason extends Watching {
             DataDirectory data = other.postgres().disk();
             if (other != server.machine()
                     && data != null
+                    && data.isConsistent()
                     && data.branch().reachInto(b, data.position()) >= b.acknowledgedUpTo()) {
                 return true;
             }

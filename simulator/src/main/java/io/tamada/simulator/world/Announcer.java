@@ -39,4 +39,14 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     public void corrupted(PostgresServer standby, PostgresServer source) {
         observers.forEach(o -> o.corrupted(standby, source));
     }
+
+    @Override
+    public void starting(PostgresServer server, DataDirectory data) {
+        observers.forEach(o -> o.starting(server, data));
+    }
+
+    @Override
+    public void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {
+        observers.forEach(o -> o.rewinding(server, data, source));
+    }
 }

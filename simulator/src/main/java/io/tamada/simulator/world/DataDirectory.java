@@ -25,6 +25,17 @@ public final class DataDirectory {
     int newestTimeline = 1;
     @Nullable String damage;
 
+    /// A clone or a rewind has changed some of the files.
+    @Nullable Partial partial;
+
+    /// What `ALTER SYSTEM` has set `synchronous_standby_names` to; null for nothing.
+    @Nullable String overridingNames;
+
+    enum Partial {
+        CLONE,
+        REWIND
+    }
+
     /// Where the log begins that is still here: a copy has none of what was before it.
     long oldest;
 
@@ -58,6 +69,16 @@ public final class DataDirectory {
         state = ControlData.State.IN_ARCHIVE_RECOVERY;
         shutdown = null;
         backupLabel = true;
+        partial = null;
+    }
+
+    /// Whether it is complete, so that a server may start on it.
+    public boolean isConsistent() {
+        return partial == null;
+    }
+
+    String effectiveNames() {
+        return overridingNames != null ? overridingNames : synchronousStandbyNames;
     }
 
     public Branch branch() {

@@ -11,7 +11,6 @@ import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// How a server looks to its agent.
 final class Looks {
@@ -89,13 +88,13 @@ final class Looks {
         return new LocalPostgres.Primary(
                 facts(server),
                 Lsn.of(data.position),
-                data.synchronousStandbyNames,
+                data.effectiveNames(),
                 "on",
                 history(data.branch),
                 server.isCheckpointed());
     }
 
-    private static @Nullable TimelineHistory history(Branch branch) {
+    static TimelineHistory history(Branch branch) {
         List<TimelineHistory.Switch> switches = new ArrayList<>();
         for (Branch b = branch; b != null; b = b.parent()) {
             Branch parent = b.parent();

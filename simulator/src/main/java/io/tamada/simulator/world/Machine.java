@@ -11,6 +11,7 @@ public final class Machine {
 
     private final World world;
     private final String name;
+    private final MemberName member;
     private final SimClock clock;
     private final PostgresServer postgres;
     private final LeaseGuard guard;
@@ -21,7 +22,8 @@ public final class Machine {
     private long powerCycles;
     private @Nullable AgentProcess agent;
 
-    Machine(World world, String name) {
+    Machine(World world, String name, MemberName member) {
+        this.member = member;
         this.world = world;
         this.name = name;
         this.clock =
@@ -36,7 +38,12 @@ public final class Machine {
     }
 
     public MemberName member() {
-        return MemberName.of(name);
+        return member;
+    }
+
+    /// Differs on every machine and after every boot.
+    String location() {
+        return name + "#" + powerCycles;
     }
 
     public SimClock clock() {

@@ -1,6 +1,7 @@
 package io.tamada.simulator.world;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Upstream;
@@ -16,6 +17,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An agent's hold on its machine's PostgreSQL server. Dies with the agent; the server doesn't.
@@ -82,7 +84,7 @@ public final class PostgresPort implements PostgresControl {
 
     private LocalPostgres stopped() {
         DataDirectory data = server.disk();
-        if (data == null) {
+        if (data == null || data.partial == DataDirectory.Partial.CLONE) {
             return new LocalPostgres.NoData(null);
         }
         boolean crashed = sawItRunning && !stopAsked;
@@ -92,6 +94,16 @@ public final class PostgresPort implements PostgresControl {
                 data.standbySignal,
                 data.backupLabel,
                 data.damage != null ? data.damage : lastFailure);
+    }
+
+    @Override
+    public DataFacts dataFacts() {
+        DataDirectory data = server.disk();
+        boolean halfRewound = data != null && data.partial == DataDirectory.Partial.REWIND;
+        return new DataFacts(
+                Set.of(machine.location()),
+                data == null || server.phase() == Phase.DOWN ? null : Looks.history(data.branch),
+                halfRewound ? DataFacts.Interrupted.REWIND : DataFacts.Interrupted.NOTHING);
     }
 
     /// Known as soon as it is so.

@@ -45,6 +45,8 @@ public final class PostgresServer {
     private long phaseSince;
     private long incarnation;
     private boolean hung;
+    private boolean streamRefused;
+    private boolean stoppedToHandOver;
     private boolean checkpointed = true;
     private Instant startedAt = Instant.EPOCH;
     private @Nullable Replication source;
@@ -230,7 +232,9 @@ public final class PostgresServer {
     /// Removes the data; the server must be down.
     void removeData(String reason) {
         if (data != null) {
-            world.oracle().dataRemoved(this, data, reason);
+            if (data.partial != DataDirectory.Partial.CLONE) {
+                world.oracle().dataRemoved(this, data, reason);
+            }
             data = null;
         }
     }
@@ -242,6 +246,9 @@ public final class PostgresServer {
             return;
         }
         DataDirectory d = data;
+        world.oracle().starting(this, d);
+        d.overridingNames = null;
+        stoppedToHandOver = false;
         incarnation++;
         hung = false;
         startedAt = machine.clock().wall();
@@ -333,7 +340,9 @@ public final class PostgresServer {
     }
 
     private void connect() {
-        if (source != null || !(data().upstream instanceof Upstream.Member(MemberName name, _))) {
+        if (source != null
+                || streamRefused
+                || !(data().upstream instanceof Upstream.Member(MemberName name, _))) {
             return;
         }
         Machine other = world.machine(name.value());
@@ -445,15 +454,16 @@ public final class PostgresServer {
 
     void setSynchronousStandbys(String value) {
         data().synchronousStandbyNames = value;
+        data().overridingNames = null;
         later(between(MILLIS, 5 * MILLIS), this::reloadSyncNames);
     }
 
     private void reloadSyncNames() {
-        syncNames = SyncNames.parse(data().synchronousStandbyNames);
+        syncNames = SyncNames.parse(data().effectiveNames());
         world.note(
                 machine,
                 "postgres",
-                () -> "synchronous_standby_names = '" + data().synchronousStandbyNames + "'");
+                () -> "synchronous_standby_names = '" + data().effectiveNames() + "'");
         release();
     }
 
@@ -610,6 +620,32 @@ public final class PostgresServer {
         source = null;
         listeners.clear();
         enter(Phase.DOWN);
+    }
+
+    /// No source lets this standby replicate, as when its role has lost the right to; or one does
+    /// again.
+    public void refuseStream(boolean on) {
+        streamRefused = on;
+        if (on && source != null) {
+            source.closeAtStandby();
+        }
+    }
+
+    /// `ALTER SYSTEM SET synchronous_standby_names` and a reload.
+    public void overrideSyncNames(String value) {
+        if (phase == Phase.PRIMARY) {
+            data().overridingNames = value;
+            reloadSyncNames();
+        }
+    }
+
+    void stopsToHandOver() {
+        stoppedToHandOver = true;
+    }
+
+    /// It has written a shutdown checkpoint for a switchover or failover, and not started since.
+    public boolean hasHandedOver() {
+        return stoppedToHandOver && data != null && data.shutdown != null;
     }
 
     /// The postmaster and its children are stopped (SIGSTOP), or go on.

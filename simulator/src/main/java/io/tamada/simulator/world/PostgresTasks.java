@@ -113,6 +113,9 @@ final class PostgresTasks {
     }
 
     private TaskResult initialize(TaskProgress progress) throws InterruptedException {
+        if (server.hasData() && server.data().partial == DataDirectory.Partial.CLONE) {
+            server.removeData("bootstrap");
+        }
         if (server.hasData()) {
             return new TaskResult.Failed("the data directory is not empty", false);
         }
@@ -155,6 +158,10 @@ final class PostgresTasks {
         if (stop.mode() == PostgresTask.Stop.Mode.IMMEDIATE) {
             halt();
             return TaskResult.success();
+        }
+        if (stop.reason() == PostgresTask.Stop.Reason.SWITCHOVER
+                || stop.reason() == PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER) {
+            server.stopsToHandOver();
         }
         if (stop.checkpoint()) {
             takeTime(10 * MILLIS, 2 * SECONDS);
@@ -224,8 +231,16 @@ final class PostgresTasks {
         }
         progress.state(PostgresState.CREATING_REPLICA);
         server.removeData(reason);
-        takeTime(2 * SECONDS, 20 * SECONDS);
+        takeTime(SECONDS, 10 * SECONDS);
         PostgresServer from = reachable(source);
+        if (from != null) {
+            DataDirectory half = new DataDirectory(from.data());
+            half.partial = DataDirectory.Partial.CLONE;
+            server.install(half);
+            takeTime(SECONDS, 10 * SECONDS);
+            server.removeData(reason);
+            from = reachable(source);
+        }
         if (from == null || world.scheduler().random().nextInt(30) == 0) {
             return failed("the base backup was interrupted");
         }
@@ -257,12 +272,19 @@ final class PostgresTasks {
             // pg_rewind reads the control files: it sees one timeline and does nothing.
             return TaskResult.success();
         }
-        takeTime(200 * MILLIS, 5 * SECONDS);
+        // It reads the WAL first, and changes nothing meanwhile.
+        takeTime(100 * MILLIS, 2 * SECONDS);
         from = reachable(source);
+        if (from != null && from.phase() == Phase.PRIMARY) {
+            world.oracle().rewinding(server, data, from.data());
+            data.partial = DataDirectory.Partial.REWIND;
+            takeTime(100 * MILLIS, 3 * SECONDS);
+            from = reachable(source);
+        }
         if (from == null
                 || from.phase() != Phase.PRIMARY
                 || world.scheduler().random().nextInt(40) == 0) {
-            return failed("pg_rewind lost its source");
+            return new TaskResult.Failed("pg_rewind lost its source", data.isConsistent());
         }
         data.follow(from.data());
         data.standbySignal = true;

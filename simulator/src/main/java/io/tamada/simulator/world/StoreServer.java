@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,8 @@ public final class StoreServer {
     private long revision;
     private long sessionsOpened;
     private boolean silent;
+    private Map<String, Item> savedItems = Map.of();
+    private Map<String, Duration> savedSessions = Map.of();
 
     public StoreServer(BatonScheduler scheduler) {
         this.scheduler = scheduler;
@@ -78,6 +82,26 @@ public final class StoreServer {
         if (withSessions) {
             List.copyOf(sessions.keySet()).forEach(this::expire);
         }
+    }
+
+    /// Takes a snapshot for [#restore].
+    public void backUp() {
+        savedItems = new TreeMap<>(items);
+        Map<String, Duration> ttls = new TreeMap<>();
+        sessions.forEach((id, lease) -> ttls.put(id, lease.ttl));
+        savedSessions = ttls;
+    }
+
+    /// Goes back to the snapshot. As in etcd, its sessions get their full time again.
+    public void restore() {
+        sessions.values().forEach(lease -> lease.expiry.cancel());
+        sessions.clear();
+        savedSessions.forEach((id, ttl) -> sessions.put(id, new Lease(id, ttl)));
+        Set<String> keys = new TreeSet<>(items.keySet());
+        keys.addAll(savedItems.keySet());
+        items.clear();
+        items.putAll(savedItems);
+        keys.forEach(key -> changed(key, value(key)));
     }
 
     boolean isSilent() {

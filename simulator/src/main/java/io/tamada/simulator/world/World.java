@@ -1,6 +1,7 @@
 package io.tamada.simulator.world;
 
 import io.tamada.dcs.KeyValueStore;
+import io.tamada.ha.model.MemberName;
 import io.tamada.simulator.baton.BatonScheduler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,7 +69,25 @@ public final class World {
 
     /// Adds a powered machine with an empty disk.
     public Machine addMachine(String name) {
-        Machine machine = new Machine(this, name);
+        return addMachine(name, MemberName.of(name));
+    }
+
+    /// Adds a machine with the disk, the member name and the advertised addresses of another.
+    public Machine addCopy(String name, Machine original) {
+        Machine copy = addMachine(name, original.member());
+        DataDirectory disk = original.postgres().disk();
+        if (disk != null) {
+            DataDirectory image = new DataDirectory(disk);
+            image.state = disk.state;
+            image.standbySignal = disk.standbySignal;
+            image.backupLabel = disk.backupLabel;
+            copy.postgres().install(image);
+        }
+        return copy;
+    }
+
+    private Machine addMachine(String name, MemberName member) {
+        Machine machine = new Machine(this, name, member);
         machines.put(name, machine);
         scheduler.in(
                 scheduler.random().nextLong(5 * PostgresServer.SECONDS), machine.postgres()::tick);

@@ -18,6 +18,12 @@ public interface WorldObserver {
     /// An agent has ended by itself, and the guard of its server is still armed.
     void guardLeftArmed(PostgresServer server);
 
+    /// A server is started on this data.
+    default void starting(PostgresServer server, DataDirectory data) {}
+
+    /// `pg_rewind` is about to undo what this data has and the source has not.
+    default void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {}
+
     /// A data directory was deleted.
     void dataRemoved(PostgresServer server, DataDirectory data, String reason);
 

@@ -1,0 +1,41 @@
+package io.tamada.simulator;
+
+import io.tamada.simulator.fault.FaultInjector;
+import io.tamada.simulator.invariant.BeliefsAreChecked;
+import io.tamada.simulator.invariant.GuardIsLastResort;
+import io.tamada.simulator.invariant.GuardStandsDown;
+import io.tamada.simulator.invariant.Judgement;
+import io.tamada.simulator.invariant.LeaseHonoured;
+import io.tamada.simulator.invariant.NoConfirmedCommitLost;
+import io.tamada.simulator.invariant.NofailoverHonoured;
+import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
+import io.tamada.simulator.invariant.OneBootstrap;
+import io.tamada.simulator.invariant.OneWritablePrimary;
+import io.tamada.simulator.invariant.SwitchoverLosesNothing;
+import io.tamada.simulator.invariant.TimelineGrows;
+import io.tamada.simulator.world.World;
+import io.tamada.simulator.world.WorldObserver;
+import java.util.List;
+
+/// All invariants that watch a simulated cluster.
+final class Invariants {
+
+    private Invariants() {}
+
+    static void watch(World world, Judgement judgement, FaultInjector faults, ClusterSetup setup) {
+        // Those that judge a loss come before NoConfirmedCommitLost, which writes it off.
+        List.<WorldObserver>of(
+                        new OneWritablePrimary(judgement),
+                        new LeaseHonoured(judgement),
+                        new GuardStandsDown(judgement),
+                        new GuardIsLastResort(judgement, faults::excuses),
+                        new TimelineGrows(judgement),
+                        new SwitchoverLosesNothing(judgement),
+                        new BeliefsAreChecked(judgement),
+                        new NoConfirmedCommitLost(judgement),
+                        new OneBootstrap(judgement),
+                        new NofailoverHonoured(judgement, setup::tagsOf),
+                        new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
+                .forEach(world::observe);
+    }
+}

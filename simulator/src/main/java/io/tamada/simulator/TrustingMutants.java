@@ -1,0 +1,109 @@
+package io.tamada.simulator;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.RelayedPostgres;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/// Engines that act on a key, a request or a file without checking it.
+final class TrustingMutants {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private TrustingMutants() {}
+
+    /// Those that random faults catch.
+    static List<Variant> all() {
+        return List.of(
+                PolicyMutant.seeing(
+                        "switchover-unchecked",
+                        "the successor in a switchover is believed to have all WAL",
+                        o ->
+                                o.lease() != null
+                                        ? Lies.peers(
+                                                o, a -> Lies.at(a, a.position().plus(1L << 40)))
+                                        : Lies.view(
+                                                o,
+                                                b ->
+                                                        b.build().failover() == null
+                                                                ? b
+                                                                : b.status(ClusterStatus.UNKNOWN))),
+                replacing(
+                        "found-key-trusted",
+                        "a standby is promoted under a leader key that has its name",
+                        Rule.RELEASE_FOR_ELECTION,
+                        (o, d) ->
+                                o.lease() != null && o.postgres() instanceof LocalPostgres.Standby
+                                        ? begin(
+                                                Rule.PROMOTE,
+                                                new PostgresTask.Promote(o.lease(), TIMEOUT))
+                                        : d),
+                replacing(
+                        "override-unseen",
+                        "/sync keeps its standbys while commits do not wait for them",
+                        Rule.SYNC_KEY_VOID,
+                        (o, d) ->
+                                new Decision.Coordinate(
+                                        d.rule(),
+                                        new CoordinationStep.Write(
+                                                new DcsEntry.Sync(
+                                                        Objects.requireNonNull(Lies.viewOf(o))
+                                                                .sync()
+                                                                .value()),
+                                                Precondition.whatever()))),
+                new Forgetful(
+                        "location-ignored",
+                        "a copy of a member takes the keys of its name",
+                        facts -> new DataFacts(Set.of(), facts.history(), facts.interrupted())),
+                new Forgetful(
+                        "rewind-unrecorded",
+                        "half-rewound data is started",
+                        facts ->
+                                new DataFacts(
+                                        facts.location(),
+                                        facts.history(),
+                                        DataFacts.Interrupted.NOTHING)));
+    }
+
+    /// Does something else where production decides by this rule.
+    static Variant replacing(
+            String name,
+            String sentence,
+            Rule rule,
+            BiFunction<Observation, Decision, Decision> instead) {
+        return PolicyMutant.deciding(
+                name, sentence, (o, d) -> d.rule() == rule ? instead.apply(o, d) : d);
+    }
+
+    static Decision begin(Rule rule, PostgresTask task) {
+        return new Decision.Begin(rule, task, null);
+    }
+
+    /// An engine that is not told everything about its data directory.
+    private record Forgetful(String name, String sentence, UnaryOperator<DataFacts> lie)
+            implements Variant {
+        @Override
+        public PostgresControl postgres(PostgresControl server) {
+            return new RelayedPostgres(server) {
+                @Override
+                public DataFacts dataFacts() {
+                    return lie.apply(super.dataFacts());
+                }
+            };
+        }
+    }
+}

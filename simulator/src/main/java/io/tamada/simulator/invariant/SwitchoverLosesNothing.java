@@ -1,0 +1,59 @@
+package io.tamada.simulator.invariant;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.simulator.world.Branch;
+import io.tamada.simulator.world.Machine;
+import io.tamada.simulator.world.PostgresServer;
+import org.jspecify.annotations.Nullable;
+
+/// Whoever is promoted on the lease that a switchover has released has every acknowledged commit,
+/// in every replication mode: design invariant 8. If nobody is within a ttl, the switchover has
+/// failed.
+public final class SwitchoverLosesNothing extends Watching {
+
+    private @Nullable String leader;
+    private long untilNanos;
+
+    public SwitchoverLosesNothing(Judgement judgement) {
+        super(judgement);
+        world().store()
+                .observe((key, value) -> {
+                    if (key.equals("leader")) {
+                        leaderChanged(value);
+                    }
+                });
+    }
+
+    private void leaderChanged(@Nullable String next) {
+        Machine old = leader == null || next != null ? null : world().machine(leader);
+        leader = next;
+        if (old != null && old.postgres().hasHandedOver()) {
+            // A lease that expires takes the member key with it, in the same instant.
+            world().scheduler().in(1, () -> released(old));
+        }
+    }
+
+    private void released(Machine old) {
+        ClusterView view = judgement().view();
+        if (view.member(old.member()) != null
+                && view.failover() != null
+                && view.failover().value() instanceof FailoverRequest.Switchover) {
+            untilNanos =
+                    world().scheduler().nowNanos()
+                            + Judgement.settings(view).timings().ttl().toNanos();
+        }
+    }
+
+    @Override
+    public void promoting(PostgresServer server, Branch branch, long position) {
+        boolean planned =
+                world().scheduler().nowNanos() < untilNanos
+                        && world().machines().stream().noneMatch(judgement()::isLossAcceptedOn);
+        untilNanos = 0;
+        String missing = judgement().missingFrom(branch, position);
+        if (planned && missing != null) {
+            violated(server.machine().name() + " was promoted by a switchover without " + missing);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.dcs.LeaseRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.simulator.fault.Fault;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/// Each story keeps every invariant with the production policy, and breaks one without the rule
+/// that it is about. `a` is the first primary.
+class CheckedBeliefsTest {
+
+    private static final Map<String, Object> ASYNC = Map.of();
+    private static final Map<String, Object> SYNC = Map.of("synchronous_mode", true);
+    private static final Duration CYCLES = Duration.ofSeconds(25);
+
+    private static void check(
+            Map<String, Object> settings,
+            Consumer<Scenario> story,
+            Variant mutant,
+            String invariant) {
+        Scenario production = cluster(Variant.PRODUCTION, settings);
+        story.accept(production);
+        assertThat(production.recovers()).isTrue();
+        assertThat(production.broken()).isEmpty();
+
+        Scenario mutated = cluster(mutant, settings);
+        story.accept(mutated);
+        assertThat(mutated.broken()).as(mutant.name()).contains(invariant);
+    }
+
+    private static Scenario cluster(Variant variant, Map<String, Object> settings) {
+        return Scenario.of(variant, Scenario.setup(List.of("a", "b"), settings, Map.of(), false));
+    }
+
+    private static Variant racesAnyway(Rule rule) {
+        return PolicyMutant.deciding(
+                "ignores-" + rule.label(),
+                "a candidate does not wait",
+                (o, d) -> {
+                    if (o.lease() != null
+                            && o.evidence().has(Rule.WIN_RACE)
+                            && d.rule() == Rule.RELEASE_FOR_ELECTION) {
+                        return TrustingMutants.begin(
+                                Rule.PROMOTE,
+                                new PostgresTask.Promote(o.lease(), Duration.ofMinutes(1)));
+                    }
+                    return d.rule() == rule
+                            ? new Decision.Coordinate(
+                                    Rule.WIN_RACE,
+                                    new CoordinationStep.Acquire(LeaseRequest.Mode.IF_FREE))
+                            : d;
+                });
+    }
+
+    /// `b` has taken over since the backup, and has commits that `a`, its standby, lacks.
+    private static void switchOverAfterABackup(Scenario s) {
+        s.happens(new Fault.BackUpStore(), new Fault.Switchover("b"));
+        s.await(
+                "the switchover",
+                () -> s.postgres("b").isWritable() && s.postgres("a").isStreaming());
+        s.pass(CYCLES);
+        s.happens(new Fault.StopStreaming("a"));
+        s.pass(CYCLES);
+    }
+
+    @Test
+    void aStandbyIsNotPromotedOnARestoredLeaderKey() {
+        for (Map<String, Object> mode : List.of(ASYNC, SYNC)) {
+            check(
+                    mode,
+                    s -> {
+                        switchOverAfterABackup(s);
+                        s.happens(new Fault.RestoreStore());
+                        s.passTtls(2);
+                    },
+                    Mutants.named("found-key-trusted"),
+                    "BeliefsAreChecked");
+        }
+    }
+
+    @Test
+    void theTruePrimaryIsWaitedForWhileItRestarts() {
+        check(
+                ASYNC,
+                s -> {
+                    switchOverAfterABackup(s);
+                    s.happens(
+                            new Fault.SlowPostgres("b", Duration.ofSeconds(40)),
+                            new Fault.CrashPostgres("b"),
+                            new Fault.RestoreStore());
+                    s.passTtls(3);
+                },
+                racesAnyway(Rule.WAIT_FOR_LIVE_PEERS),
+                "BeliefsAreChecked");
+    }
+
+    @Test
+    void withoutTheTruePrimaryNobodyLeadsInSynchronousMode() {
+        check(
+                SYNC,
+                s -> {
+                    switchOverAfterABackup(s);
+                    s.happens(new Fault.PowerOff("b"), new Fault.RestoreStore());
+                    s.passTtls(12);
+                },
+                racesAnyway(Rule.DCS_OUTDATED),
+                "NoConfirmedCommitLost");
+    }
+
+    @Test
+    void aCrashedPrimaryIsNotStartedOnARestoredLeaderKey() {
+        Variant starts =
+                TrustingMutants.replacing(
+                        "superseded-primary-starts",
+                        "it ignores a later timeline",
+                        Rule.SUPERSEDED,
+                        (_, _) ->
+                                TrustingMutants.begin(
+                                        Rule.START_CRASHED_PRIMARY,
+                                        new PostgresTask.StartPrimary(Duration.ofMinutes(1))));
+        check(
+                SYNC,
+                s -> {
+                    s.happens(
+                            new Fault.BackUpStore(),
+                            new Fault.KillAgent("a"),
+                            new Fault.CrashPostgres("a"));
+                    s.await("the failover", () -> s.postgres("b").isWritable());
+                    s.pass(CYCLES);
+                    s.happens(new Fault.RestoreStore());
+                    s.ends(new Fault.KillAgent("a"));
+                    s.passTtls(2);
+                },
+                starts,
+                "BeliefsAreChecked");
+    }
+
+    /// Nothing can tell `a` that it is stale, so it leads. What `b` has must survive that.
+    @Test
+    void aLaterTimelineIsNotRewoundToAStaleLeader() {
+        Consumer<Scenario> story =
+                s -> {
+                    s.happens(
+                            new Fault.BackUpStore(),
+                            new Fault.KillAgent("a"),
+                            new Fault.CrashPostgres("a"));
+                    s.await("the failover", () -> s.postgres("b").isWritable());
+                    s.pass(CYCLES);
+                    s.happens(new Fault.PowerOff("b"), new Fault.RestoreStore());
+                    s.ends(new Fault.KillAgent("a"));
+                    s.passTtls(4);
+                    s.ends(new Fault.PowerOff("b"));
+                    s.passTtls(2);
+                };
+        Scenario production = cluster(Variant.PRODUCTION, ASYNC);
+        story.accept(production);
+        assertThat(production.primary()).isEqualTo("a");
+        assertThat(production.data("b").branch().timeline()).isEqualTo(2);
+        assertThat(production.broken()).doesNotContain("BeliefsAreChecked");
+
+        Upstream leader = new Upstream.Member(MemberName.of("a"), "postgres://a:5432/postgres");
+        Scenario mutated =
+                cluster(
+                        TrustingMutants.replacing(
+                                "later-timeline-rewound",
+                                "the leader is always right",
+                                Rule.NEWER_TIMELINE_KEPT,
+                                (_, _) ->
+                                        TrustingMutants.begin(
+                                                Rule.REWIND, new PostgresTask.Rewind(leader))),
+                        ASYNC);
+        story.accept(mutated);
+        assertThat(mutated.broken()).contains("BeliefsAreChecked");
+    }
+
+    @Test
+    void aCopyOfTheLeaderNeverAcceptsWrites() {
+        check(
+                ASYNC,
+                s -> {
+                    s.happensFor(Duration.ofMinutes(2), new Fault.DuplicateMember("a"));
+                    s.passTtls(5);
+                },
+                Mutants.named("location-ignored"),
+                "OneWritablePrimary");
+    }
+
+    @Test
+    void aSwitchoverToAStandbyThatStopsStreamingIsRolledBack() {
+        check(
+                ASYNC,
+                s -> {
+                    s.happens(new Fault.Switchover("b"));
+                    s.awaitDecision("a", Rule.HAND_OVER);
+                    s.happens(new Fault.StopStreaming("b"));
+                    s.passTtls(2);
+                },
+                Mutants.named("switchover-unchecked"),
+                "SwitchoverLosesNothing");
+    }
+
+    @Test
+    void aStandbyThatCommitsDidNotWaitForIsNotPromoted() {
+        check(
+                Map.of("synchronous_mode", true, "synchronous_mode_strict", true),
+                s -> {
+                    s.happens(new Fault.StopStreaming("b"));
+                    s.pass(CYCLES);
+                    s.happens(new Fault.OverrideSyncNames("a"));
+                    s.pass(CYCLES);
+                    s.happens(new Fault.PowerOff("a"));
+                    s.passTtls(2);
+                },
+                Mutants.named("override-unseen"),
+                "NoConfirmedCommitLost");
+    }
+
+    @Test
+    void halfRewoundDataIsNotStarted() {
+        check(
+                ASYNC,
+                s -> {
+                    s.happensFor(Duration.ofMinutes(1), new Fault.Isolate("a", false));
+                    s.await("the rewind", () -> !s.data("a").isConsistent());
+                    s.happensFor(CYCLES, new Fault.PowerOff("a"));
+                    s.passTtls(2);
+                },
+                Mutants.named("rewind-unrecorded"),
+                "BeliefsAreChecked");
+    }
+
+    @Test
+    void aCloneIsRepeatedAfterACrashAtAnyStep() {
+        for (int second = 0; second < 20; second += 2) {
+            Scenario s = cluster(Variant.PRODUCTION, ASYNC);
+            s.happens(new Fault.Reinitialize("b"));
+            s.pass(Duration.ofSeconds(second));
+            s.happensFor(CYCLES, new Fault.PowerOff("b"));
+            s.pass(CYCLES);
+
+            assertThat(s.recovers()).isTrue();
+            assertThat(s.broken()).isEmpty();
+        }
+    }
+}
