@@ -59,7 +59,7 @@ final class SwitchoverCommand extends CtlCommand {
             paramLabel = "SPAN",
             description = {
                 "Give up when the new leader has not received everything so long after clients can no longer write,"
-                        + " as in 5s: the old one then goes on. Without it the switchover waits.",
+                        + " as in 5s: the old one then goes on. Without it the switchover waits for the shutdown and retry_timeout.",
                 "Needs a leader that runs Tamada."
             })
     private @Nullable String maxGap;
