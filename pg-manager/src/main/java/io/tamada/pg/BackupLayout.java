@@ -85,7 +85,7 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
     }
 
     List<Path> walDirectories() {
-        return Stream.ofNullable(wal).toList();
+        return wal == null ? List.of() : List.of(wal);
     }
 
     /// Why `pg_basebackup` would refuse a directory even after the data is deleted; null when it

@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a new cluster into the world: `initdb` or the user's method, then roles and scripts.
@@ -82,7 +81,7 @@ final class Bootstrap {
             DataReplacement replacement = DataReplacement.of(site, Intent.Kind.BOOTSTRAP);
             Path wal = custom == null ? site.settings.bootstrap.initdb().walDirectory() : null;
             replacement.start(
-                    Stream.ofNullable(wal).toList(),
+                    wal == null ? List.of() : List.of(wal),
                     List.of(),
                     "an interrupted clone or bootstrap has left it");
             memory.created = replacement.intent();

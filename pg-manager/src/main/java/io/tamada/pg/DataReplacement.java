@@ -53,10 +53,10 @@ final class DataReplacement {
                     site, Intent.of(kind, version, earlier == null ? Map.of() : earlier.links()));
         }
         Intent old = Intent.of(kind, version, site.data.links());
-        List<Path> wal = Stream.ofNullable(old.walLink()).toList();
+
         return new DataReplacement(
                 site,
-                old.covering(wal, old.tablespaceLinks())
+                old.covering(old.walLinks(), old.tablespaceLinks())
                         .covering(List.of(), site.data.legacyTablespaces()));
     }
 
@@ -71,7 +71,7 @@ final class DataReplacement {
         DataRemoval.delete(site.data, intent, why);
         intent =
                 intent.covering(
-                        empty(Stream.concat(wal.stream(), Stream.ofNullable(intent.walLink()))),
+                        empty(Stream.concat(wal.stream(), intent.walLinks().stream())),
                         empty(
                                 Stream.concat(
                                         tablespaces.stream(), intent.tablespaceLinks().stream())));

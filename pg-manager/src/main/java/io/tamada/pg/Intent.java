@@ -75,6 +75,11 @@ record Intent(
         return links.getOrDefault("pg_wal", links.get("pg_xlog"));
     }
 
+    List<Path> walLinks() {
+        Path target = walLink();
+        return target == null ? List.of() : List.of(target);
+    }
+
     /// Where the links in `pg_tblspc` pointed.
     List<Path> tablespaceLinks() {
         return links.entrySet().stream()

@@ -195,8 +195,9 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
+        String notArchived = memory.notArchived;
         return Stream.of(
-                        Stream.ofNullable(memory.notArchived).toList(),
+                        notArchived == null ? List.<String>of() : List.of(notArchived),
                         configuration.problems(),
                         callbacks.problems(site.settings))
                 .flatMap(List::stream)

@@ -244,10 +244,14 @@ final class Epilogue {
     private void interruptTheRepair(Machine old) {
         begin(new Fault.Isolate(old.name(), false), 0, 3 * ttl);
         pass(3 * ttl);
-        if (await(m -> m.postgres().disk() instanceof DataDirectory data && !data.isConsistent())
-                != null) {
+        if (await(Epilogue::isHalfRepaired) != null) {
             begin(new Fault.PowerOff(old.name()), random().nextLong(SECOND), ttl);
         }
+    }
+
+    private static boolean isHalfRepaired(Machine machine) {
+        DataDirectory data = machine.postgres().disk();
+        return data != null && !data.isConsistent();
     }
 
     private RandomGenerator random() {

@@ -31,6 +31,8 @@ class LostPrimaryTest {
                                     synchronousMode,
                                     "failsafe_mode",
                                     failsafeMode));
+            // Else the standbys may be further behind than maximum_lag_on_failover.
+            s.awaitSamePosition("a", "b", "c");
             String lost = s.primary();
             s.happens(new Fault.PowerOff(lost));
             s.passTtls(2);
