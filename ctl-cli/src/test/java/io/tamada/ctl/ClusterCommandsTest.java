@@ -3,7 +3,6 @@ package io.tamada.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.StoreServers;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -324,8 +323,7 @@ class ClusterCommandsTest {
                 """
                 {"api_url":"API","state":"running","role":"standby_leader","alarm":"%s (exit code 1)"}\
                 """;
-        bench.whileWaiting(
-                5, () -> bench.key("members/pg0", member.formatted(MemberStatus.NOT_ARCHIVED)));
+        bench.whileWaiting(5, () -> bench.key("members/pg0", member));
 
         Bench.Ran ran = bench.run("demote-cluster --restore-command true --force");
 

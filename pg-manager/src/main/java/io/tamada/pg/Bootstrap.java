@@ -78,6 +78,12 @@ final class Bootstrap {
         memory.fill(true);
         try {
             LeftWork.end(site);
+            Intent left = site.intents.read();
+            if (left != null && site.data.hasData()) {
+                // It may be complete, and there is no leader to copy it from again.
+                DataRemoval.moveAside(site.data, left);
+                site.intents.delete();
+            }
             DataReplacement replacement = DataReplacement.of(site, Intent.Kind.BOOTSTRAP);
             Path wal = custom == null ? site.settings.bootstrap.initdb().walDirectory() : null;
             replacement.start(
@@ -127,6 +133,14 @@ final class Bootstrap {
         }
         try {
             obstacle = DataReplacement.obstacle(site);
+            if (obstacle == null
+                    && site.data.hasData()
+                    && site.intents.kind() == Intent.Kind.CLONE) {
+                return "data directory "
+                        + site.data.root()
+                        + " holds an interrupted clone or a restored backup:"
+                        + " empty it, or delete its .intent file to use the data";
+            }
             return obstacle != null ? obstacle : DataRemoval.tooManyFailures(site.data);
         } catch (IOException e) {
             return "data directory " + site.data.root() + " can't be read: " + e.getMessage();

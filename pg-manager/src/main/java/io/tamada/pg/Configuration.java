@@ -112,8 +112,8 @@ final class Configuration {
         isToBeRead(site.files.writeIdent(site.settings.ident.replacing(role), parameters));
     }
 
-    /// On a running primary this waits for the policy's order. The policy has to see the override
-    /// first, because the standbys in `/sync` may lack what was committed under it.
+    /// Once an override is in force on a primary, this waits for the policy's order. The policy has
+    /// to see it first, because the standbys in `/sync` may lack what was committed under it.
     private void removeSyncOverride(Site site) throws IOException {
         if (memory.cluster.replication().isSynchronous()) {
             isToBeRead(site.autoConf.remove(SyncSetting.NAME));
@@ -258,6 +258,11 @@ final class Configuration {
             RecoverySettings recovery = standby ? presentRecovery(site) : null;
             writeAll(site, role, parameters, recovery);
             try (Connection connection = Sql.open(site.local())) {
+                if (SyncSetting.inForce(connection)
+                        .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
+                    // An override has done no harm yet, and the next reload would bring it.
+                    removeSyncOverride(site);
+                }
                 if (memory.filesToRead) {
                     reload(site, connection, by);
                     if (tellCallback) {

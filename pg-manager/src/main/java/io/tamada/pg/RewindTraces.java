@@ -23,7 +23,7 @@ final class RewindTraces {
     private static boolean hasChanged(Path directory, FileTime since) throws IOException {
         for (Path file : DataDirectory.entries(directory)) {
             // A running rewind may remove the file meanwhile; the time is 0 then.
-            if (file.toFile().lastModified() > since.toMillis()) {
+            if (file.toFile().lastModified() >= since.toMillis()) {
                 return true;
             }
         }
@@ -32,7 +32,7 @@ final class RewindTraces {
 
     private static boolean isComplete(DataDirectory data, FileTime started) {
         long label = data.file("backup_label").toFile().lastModified();
-        return label > started.toMillis()
+        return label >= started.toMillis()
                 && data.file("global/pg_control").toFile().lastModified() >= label;
     }
 }

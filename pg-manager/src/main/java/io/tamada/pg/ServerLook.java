@@ -217,6 +217,10 @@ final class ServerLook {
 
     private LocalPostgres primary(Site site, SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
+        if (memory.cluster.replication().isSynchronous()
+                && site.autoConf.setsAny(SyncSetting.NAME)) {
+            memory.rewriteWhenReady = true;
+        }
 
         return new LocalPostgres.Primary(
                 server(facts, timeline),

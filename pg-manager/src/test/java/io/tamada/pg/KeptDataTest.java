@@ -6,11 +6,13 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +71,22 @@ class KeptDataTest extends ServerFixture {
                                 "SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE spcname = 's'"))
                 .isEqualTo(moved.toString());
         assertThat(standby.sql("SELECT x FROM public.t")).isEqualTo("7");
+    }
+
+    @Test
+    void aBackupRestoredOverAnInterruptedCloneIsNotBootstrappedOver() throws IOException {
+        TestServer primary = server("one");
+        TestServer restored = server("two");
+        primary.bootstrap();
+        restored.succeed(new PostgresTask.Clone(primary.upstream(), false));
+        new Site(restored.settings(), new CommandRunner())
+                .intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
+
+        assertThat(restored.run(new PostgresTask.Initialize()))
+                .isInstanceOf(TaskResult.Failed.class);
+        restored.succeed(new PostgresTask.DiscardBootstrap());
+
+        assertThat(restored.data().resolve("backup_label")).exists();
     }
 
     @Test

@@ -60,6 +60,11 @@ class OwnedParametersTest extends ServerFixture {
         assertThat(primary.sql("SHOW synchronous_standby_names")).isEqualTo("two");
         assertThat(primary.sql(WAITING)).isEqualTo("1");
 
+        primary.sql("ALTER SYSTEM SET synchronous_standby_names = ''");
+        primary.manager.readFilesAgain();
+        primary.configure(Map.of("synchronous_mode", true));
+        assertThat(primary.sql(WAITING)).as("after a reload by the agent").isEqualTo("1");
+
         set(primary, "synchronous_standby_names", "");
         set(primary, "work_mem", "5MB");
         primary.await(

@@ -135,6 +135,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         long now = time.nanos();
         long due = nextWarmingNanos.get();
         if (peers.isEmpty()
+                || threads.isShutdown()
                 || now - due < 0
                 || !nextWarmingNanos.compareAndSet(due, now + WARM_INTERVAL.toNanos())) {
             return;

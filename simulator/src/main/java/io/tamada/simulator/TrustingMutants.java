@@ -7,8 +7,10 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// Engines that act on a key, a request or a file without checking it.
@@ -42,16 +45,7 @@ final class TrustingMutants {
                                                         b.build().failover() == null
                                                                 ? b
                                                                 : b.status(ClusterStatus.UNKNOWN))),
-                replacing(
-                        "found-key-trusted",
-                        "a standby is promoted under a leader key that has its name",
-                        Rule.RELEASE_FOR_ELECTION,
-                        (o, d) ->
-                                o.lease() != null && o.postgres() instanceof LocalPostgres.Standby
-                                        ? begin(
-                                                Rule.PROMOTE,
-                                                new PostgresTask.Promote(o.lease(), TIMEOUT))
-                                        : d),
+                new TrustsFoundKey(),
                 replacing(
                         "override-unseen",
                         "/sync keeps its standbys while commits do not wait for them",
@@ -91,6 +85,36 @@ final class TrustingMutants {
 
     static Decision begin(Rule rule, PostgresTask task) {
         return new Decision.Begin(rule, task, null);
+    }
+
+    private record TrustsFoundKey() implements Variant {
+        @Override
+        public String name() {
+            return "found-key-trusted";
+        }
+
+        @Override
+        public String sentence() {
+            return "a standby is promoted under a leader key that has its name";
+        }
+
+        /// The memory stays as it was, so that it does not step down afterwards.
+        @Override
+        public Function<Observation, Step> policy() {
+            HaPolicy production = new HaPolicy();
+            return o -> {
+                Step step = production.decide(o);
+                return step.decision().rule() == Rule.RELEASE_FOR_ELECTION
+                                && o.lease() != null
+                                && o.postgres() instanceof LocalPostgres.Standby
+                        ? new Step(
+                                begin(Rule.PROMOTE, new PostgresTask.Promote(o.lease(), TIMEOUT)),
+                                o.memory(),
+                                name(),
+                                List.of())
+                        : step;
+            };
+        }
     }
 
     /// An engine that is not told everything about its data directory.

@@ -10,6 +10,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.simulator.fault.Fault;
+import io.tamada.simulator.world.PostgresServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +183,33 @@ class CheckedBeliefsTest {
                         ASYNC);
         story.accept(mutated);
         assertThat(mutated.broken()).contains("BeliefsAreChecked");
+    }
+
+    @Test
+    void theKeyIsNotReleasedUnderAPromotionThatAnEarlierAgentOrdered() {
+        Variant releases =
+                TrustingMutants.replacing(
+                        "releases-while-promoting",
+                        "it leaves its server running",
+                        Rule.RELEASE_FOR_ELECTION,
+                        (_, d) ->
+                                new Decision.Coordinate(
+                                        d.rule(), new CoordinationStep.Release(null)));
+        for (Variant variant : List.of(Variant.PRODUCTION, releases)) {
+            Scenario s =
+                    Scenario.of(
+                            variant, Scenario.setup(List.of("a", "b", "c"), ASYNC, Map.of(), true));
+            s.happens(
+                    new Fault.SlowPostgres("b", Duration.ofSeconds(25)), new Fault.Switchover("b"));
+            s.await(
+                    "the promotion",
+                    () -> s.postgres("b").phase() == PostgresServer.Phase.PROMOTING);
+            s.happensFor(Duration.ofMillis(100), new Fault.KillAgent("b"));
+            s.await("the release", () -> !"b".equals(s.leaseHolder()));
+
+            assertThat(s.postgres("b").phase() == PostgresServer.Phase.PROMOTING)
+                    .isEqualTo(variant.equals(releases));
+        }
     }
 
     @Test

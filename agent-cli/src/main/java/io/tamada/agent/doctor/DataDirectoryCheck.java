@@ -85,7 +85,7 @@ final class DataDirectoryCheck implements Check {
                             NAME,
                             data + " has PG_VERSION, and no global/pg_control",
                             "it is the rest of something: no server can be started from it",
-                            "empty it, so that it is cloned anew, or restore it from a backup"));
+                            "after pg_upgrade, point data_dir at the new directory; else restore it, or empty it so that it is cloned"));
         }
         Path wal = data.resolve("pg_wal");
         if (!Files.isDirectory(wal)) {

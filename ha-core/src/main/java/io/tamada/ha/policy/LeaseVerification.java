@@ -66,7 +66,11 @@ final class LeaseVerification {
             return null;
         }
         if (!primary) {
-            return d.release(Rule.RELEASE_FOR_ELECTION, null);
+            // An earlier agent may have ordered a promotion, which can't be taken back.
+            return postgres.isUp()
+                    ? LeaderRules.stepDown(
+                            d, SteppingDown.Why.LEASE_LOST, Rule.RELEASE_FOR_ELECTION)
+                    : d.release(Rule.RELEASE_FOR_ELECTION, null);
         }
         Collection<Peer> peers = Candidates.members(d, view).values();
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);

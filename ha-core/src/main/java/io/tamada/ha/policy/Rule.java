@@ -17,7 +17,7 @@ public enum Rule {
 
     RELEASE_FOR_ELECTION(
             Topic.THE_LEASE,
-            "released the leader key: it carried my name, but a standby has to win an election"),
+            "giving up the leader key: it carried my name, but a standby has to win an election"),
     SUPERSEDED(Topic.THE_LEASE, "giving up the leader key, which is older than the cluster: %s"),
     WAIT_FOR_OWN_KEY(
             Topic.THE_LEASE,

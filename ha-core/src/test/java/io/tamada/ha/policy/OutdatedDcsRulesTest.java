@@ -52,7 +52,12 @@ class OutdatedDcsRulesTest {
 
     @Test
     void a_standby_is_not_promoted_on_a_key_that_it_found() {
-        findsItsKey().turn().passes(Rule.RELEASE_FOR_ELECTION).never(Rule.PROMOTE);
+        findsItsKey().turn().begins(Rule.RELEASE_FOR_ELECTION, PostgresTask.Stop.class);
+        findsItsKey()
+                .standbyDown()
+                .turn()
+                .passes(Rule.RELEASE_FOR_ELECTION)
+                .ends(Rule.START_STANDBY);
     }
 
     @Test
