@@ -29,7 +29,6 @@ final class TrustingMutants {
 
     private TrustingMutants() {}
 
-    /// Those that random faults catch.
     static List<Variant> all() {
         return List.of(
                 PolicyMutant.seeing(
