@@ -51,7 +51,7 @@ final class Handover {
         d.memory.steppingDown = down;
         ControlData.Shutdown shutdown = d.shutdown();
         if (shutdown == null) {
-            return rollBack(d, view, "PostgreSQL had not written its shutdown checkpoint");
+            return rollBack(d, view, down, "PostgreSQL had not written its shutdown checkpoint");
         }
         return switch (SuccessionRules.whoHasAll(d, view, down, shutdown)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -59,7 +59,7 @@ final class Handover {
             // A cascading standby gets the last WAL a moment later.
             case SuccessionRules.Answer.No(String why) ->
                     isOverdue(d, down)
-                            ? rollBack(d, view, why)
+                            ? rollBack(d, view, down, why)
                             : d.holdFor(ASK_AGAIN, Rule.WAIT_FOR_CANDIDATE, why);
         };
     }
@@ -72,12 +72,18 @@ final class Handover {
                         d.seen.settings().timings().retryTimeout());
     }
 
-    private static Decision rollBack(Deliberation d, ClusterView view, String reason) {
+    private static Decision rollBack(
+            Deliberation d, ClusterView view, SteppingDown down, String reason) {
         Versioned<FailoverRequest> key = view.failover();
         if (key != null
                 && key.value() instanceof FailoverRequest.Switchover
                 && d.notYet(Rule.CLEAR_REQUEST)) {
-            return SwitchoverRules.clear(d, key, "given up so that no commit is lost: " + reason);
+            Duration gap = down.maxGap();
+            String when =
+                    gap == null
+                            ? "so that no commit is lost"
+                            : "after a gap of " + gap.toSeconds() + " s";
+            return SwitchoverRules.clear(d, key, "given up " + when + ": " + reason);
         }
         Decision unguarded = LeaderRules.guarded(d);
         if (unguarded != null) {
