@@ -51,3 +51,16 @@ tests:
             exp_annotations: {summary: 'a:8008 is down', description: "The agent doesn't answer, or its PostgreSQL doesn't run. The agent's log tells why."}
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
             exp_annotations: {summary: 'b:8008 is down', description: "The agent doesn't answer, or its PostgreSQL doesn't run. The agent's log tells why."}
+  - name: a standby that receives no WAL for more than a minute
+    interval: 1m
+    input_series:
+      - {series: 'tamada_standby_without_wal{scope="demo", name="b", instance="b:8008"}', values: '0 1 0 1x5'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: StandbyWithoutWal}
+      - eval_time: 5m
+        alertname: StandbyWithoutWal
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo, name: b, instance: 'b:8008'}
+            exp_annotations:
+              summary: b of demo receives no WAL
+              description: '`tamadactl why demo` names the cause.'

@@ -32,6 +32,14 @@ groups:
         annotations:
           summary: '{{ $labels.name }} of {{ $labels.scope }} does not stream'
           description: It falls behind, and can't take over in the end. `tamadactl list` shows its state, the log of PostgreSQL why.
+      - alert: StandbyWithoutWal
+        # Tamada only. Covers standby leaders, and connections that are open but deliver nothing.
+        expr: tamada_standby_without_wal == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.name }} of {{ $labels.scope }} receives no WAL'
+          description: '`tamadactl why {{ $labels.scope }}` names the cause.'
       - alert: StandbyFarBehind
         expr: >-
           max by (scope) (patroni_xlog_location) - on (scope) group_right ()

@@ -201,7 +201,9 @@ final class AgentWiring {
             throw new CannotStart(obstacle);
         }
         LocalPostgres seen = postgres.look(Deadline.after(time, FIRST_LOOK));
-        if (seen instanceof LocalPostgres.Unresponsive silent
+        // A managed server needs its agent, which can be given the right password by a reload.
+        if (postgres.wasNeverManaged()
+                && seen instanceof LocalPostgres.Unresponsive silent
                 && silent.problem().contains("password authentication failed")) {
             throw new CannotStart(
                     "postgresql.authentication.superuser: the running PostgreSQL refuses this user and"

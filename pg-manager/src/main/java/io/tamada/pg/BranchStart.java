@@ -4,10 +4,11 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HexFormat;
+import java.sql.SQLTimeoutException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -23,32 +24,32 @@ record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
 
     /// Whether the local log goes on after the fork in another way than the source's; false where
     /// it can't be told: nothing is written yet, or the files are gone.
-    boolean differs(DataDirectory data, Connection source) throws SQLException {
-        String segment =
-                Sql.one(source, "SELECT pg_size_bytes(current_setting('wal_segment_size'))");
-        int length = (int) Math.min(ENOUGH, end.minus(fork));
-        if (segment == null || length <= 0) {
-            return false;
-        }
-        long segmentSize = Long.parseLong(segment);
+    ///
+    /// @param replication a connection to the source, which is of no use afterwards
+    boolean differs(DataDirectory data, long segmentSize, Connection replication)
+            throws SQLException, InterruptedException {
         long offset = fork.value() % segmentSize;
-        length = (int) Math.min(length, segmentSize - offset);
-        String file = fileName(segmentSize);
-        String ours = read(data.walDirectory().resolve(file), offset, length);
+        int length = (int) Math.min(Math.min(ENOUGH, end.minus(fork)), segmentSize - offset);
+        ByteBuffer ours =
+                length <= 0
+                        ? null
+                        : read(data.walDirectory().resolve(fileName(segmentSize)), offset, length);
         if (ours == null) {
             return false;
         }
-        String theirs =
-                Sql.one(
-                        source,
-                        String.format(
-                                Locale.ROOT,
-                                "SELECT encode(pg_read_binary_file('%s/%s', %d, %d, true), 'hex')",
-                                data.walDirectory().getFileName(),
-                                file,
-                                offset,
-                                length));
-        return theirs != null && !theirs.equals(ours);
+        try {
+            ByteBuffer theirs = WalStream.read(replication, timeline, fork, length);
+            if (theirs == null) {
+                throw new SQLTimeoutException(
+                        "the start of timeline " + timeline + " did not arrive in time");
+            }
+            return !theirs.equals(ours);
+        } catch (SQLException e) {
+            if (WalStream.isGone(e)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /// The name of the file of the log that holds the fork.
@@ -59,12 +60,12 @@ record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
                 Locale.ROOT, "%08X%08X%08X", timeline.value(), number / perPart, number % perPart);
     }
 
-    private static @Nullable String read(Path file, long offset, int length) {
+    private static @Nullable ByteBuffer read(Path file, long offset, int length) {
         byte[] bytes = new byte[length];
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "r")) {
             open.seek(offset);
             open.readFully(bytes);
-            return HexFormat.of().formatHex(bytes);
+            return ByteBuffer.wrap(bytes);
         } catch (IOException e) {
             return null;
         }

@@ -1,7 +1,6 @@
 package io.tamada.pg;
 
 import io.tamada.pg.process.OsProcess;
-import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -51,31 +50,25 @@ final class Checkpointer {
     }
 
     /// Checks whether it has read the names that a session has shown.
-    boolean hasCaughtUp(Site site, Connection connection) throws SQLException {
-        boolean caughtUp = "t".equals(Sql.one(connection, HAS_READ)) || rests(site, connection);
+    boolean hasCaughtUp(Site site) throws SQLException {
+        boolean caughtUp = "t".equals(site.sql.one(HAS_READ)) || rests(site);
         behind = !caughtUp;
         return caughtUp;
     }
 
-    private static boolean rests(Site site, Connection connection) throws SQLException {
+    private static boolean rests(Site site) throws SQLException {
         OsProcess process =
-                site.data.version().atLeast(100_000) ? byWaitEvent(connection) : byTitle(site);
+                site.data.version().atLeast(100_000) ? byWaitEvent(site) : byTitle(site);
         // With a child it waits for archive_cleanup_command.
         return process != null && process.isSleeping() && process.children().isEmpty();
     }
 
-    private static @Nullable OsProcess byWaitEvent(Connection connection) throws SQLException {
-        String pid = Sql.one(connection, RESTS);
+    private static @Nullable OsProcess byWaitEvent(Site site) throws SQLException {
+        String pid = site.sql.one(RESTS);
         return pid == null ? null : OsProcess.of(Long.parseLong(pid));
     }
 
     private static @Nullable OsProcess byTitle(Site site) {
-        Postmaster.Running server = site.postmaster.find();
-        return server == null
-                ? null
-                : server.process().children().stream()
-                        .filter(child -> child.title().endsWith("checkpointer process"))
-                        .findFirst()
-                        .orElse(null);
+        return ServerProcesses.checkpointer(site).stream().findFirst().orElse(null);
     }
 }

@@ -9,7 +9,6 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.process.Signal;
 import java.io.IOException;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,7 +207,11 @@ final class Configuration {
         } catch (IOException e) {
             return new OrderResult.Failed("the record of finished work can't be deleted: " + e);
         }
-        return rewriteRunning(site, by, true);
+        OrderResult result = rewriteRunning(site, by, true);
+        if (result instanceof OrderResult.Failed) {
+            memory.rewriteWhenReady = true;
+        }
+        return result;
     }
 
     private boolean canTakeConfiguration(Site site) {
@@ -257,25 +260,20 @@ final class Configuration {
             Parameters parameters = parameters(site, role, standby);
             RecoverySettings recovery = standby ? presentRecovery(site) : null;
             writeAll(site, role, parameters, recovery);
-            try (Connection connection = Sql.open(site.local())) {
-                if (SyncSetting.inForce(connection)
-                        .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
-                    // An override has done no harm yet, and the next reload would bring it.
-                    removeSyncOverride(site);
+            removeHarmlessOverride(site, parameters);
+            if (memory.filesToRead) {
+                reload(site, by);
+                if (tellCallback) {
+                    callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
                 }
-                if (memory.filesToRead) {
-                    reload(site, connection, by);
-                    if (tellCallback) {
-                        callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
-                    }
-                }
-                memory.pendingRestart =
-                        merged(
-                                parameters.raised(),
-                                merged(
-                                        pendingRecovery(site, connection, recovery),
-                                        RunningParameters.pending(connection, parameters)));
             }
+            memory.pendingRestart =
+                    merged(
+                            parameters.raised(),
+                            merged(
+                                    pendingRecovery(site, recovery),
+                                    site.sql.call(connection ->
+                                            RunningParameters.pending(connection, parameters))));
             lookAhead(site);
             return OrderResult.DONE;
         } catch (IOException e) {
@@ -285,6 +283,18 @@ final class Configuration {
                     "the server doesn't take its configuration: " + Sql.problem(e));
         } finally {
             files.unlock();
+        }
+    }
+
+    /// An override that is not in force has done no harm yet, and the next reload would bring it.
+    private void removeHarmlessOverride(Site site, Parameters parameters) throws IOException {
+        try {
+            if (SyncSetting.inForce(site)
+                    .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
+                removeSyncOverride(site);
+            }
+        } catch (SQLException e) {
+            // It stays, so that the policy sees it once the server can be asked.
         }
     }
 
@@ -298,8 +308,7 @@ final class Configuration {
     }
 
     /// How a standby gets its WAL older versions read at the start alone.
-    private PendingRestart pendingRecovery(
-            Site site, Connection connection, @Nullable RecoverySettings recovery)
+    private PendingRestart pendingRecovery(Site site, @Nullable RecoverySettings recovery)
             throws SQLException {
         PgVersion version = site.data.version();
         if (recovery == null || memory.upstream == null || version.atLeast(140_000)) {
@@ -307,11 +316,11 @@ final class Configuration {
         }
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
-        String present = inForce(site, connection, "restore_command");
+        String present = inForce(site, "restore_command");
         if (!wanted.equals(present)) {
             changes.put("restore_command", new PendingRestart.Change(present, wanted));
         }
-        if (!version.atLeast(130_000) && !follows(site, connection, recovery)) {
+        if (!version.atLeast(130_000) && !follows(site, recovery)) {
             // What is in it may be secret.
             changes.put("primary_conninfo", new PendingRestart.Change("?", "?"));
         }
@@ -353,8 +362,8 @@ final class Configuration {
         RecoverySettings recovery =
                 RecoverySettings.standby(site.settings, memory.cluster, version, upstream, leading);
         files.lockInterruptibly();
-        try (Connection connection = Sql.open(site.local())) {
-            boolean runs = follows(site, connection, recovery);
+        try {
+            boolean runs = follows(site, recovery);
             if (!runs && !version.atLeast(130_000)) {
                 return new OrderResult.NeedsRestart(
                         "before PostgreSQL 13 a new source takes a restart");
@@ -368,14 +377,14 @@ final class Configuration {
             memory.upstream = upstream;
             memory.leading = leading;
             if (memory.filesToRead || !runs) {
-                reload(site, connection, by);
+                reload(site, by);
             }
             changeRole(site, role);
             return OrderResult.DONE;
         } catch (IOException e) {
             return new OrderResult.Failed("the configuration can't be written: " + e);
         } catch (SQLException e) {
-            return SqlProbe.isStarting(e)
+            return Sql.isStarting(e)
                     ? followWhenStarted(site, recovery, upstream, leading)
                     : new OrderResult.Failed(
                             "the server doesn't take its new source: " + Sql.problem(e));
@@ -384,21 +393,19 @@ final class Configuration {
         }
     }
 
-    private static boolean follows(Site site, Connection connection, RecoverySettings recovery)
-            throws SQLException {
+    private static boolean follows(Site site, RecoverySettings recovery) throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            if (!wanted.equals(inForce(site, connection, name))) {
+            if (!wanted.equals(inForce(site, name))) {
                 return false;
             }
         }
         return true;
     }
 
-    private static String inForce(Site site, Connection connection, String name)
-            throws SQLException {
+    private static String inForce(Site site, String name) throws SQLException {
         return site.data.version().atLeast(120_000)
-                ? String.valueOf(Sql.one(connection, "SELECT current_setting('" + name + "')"))
+                ? String.valueOf(site.sql.one("SELECT current_setting('" + name + "')"))
                 : site.files.recoverySetting(name);
     }
 
@@ -460,47 +467,44 @@ final class Configuration {
             throws IOException, SQLException, InterruptedException {
         boolean standby = site.data.hasRecoverySignal();
         MemberRole role = role(standby);
-        try (Connection connection = Sql.open(site.local())) {
-            Parameters parameters = parameters(site, role, standby);
-            writeAll(site, role, parameters, standby ? presentRecovery(site) : null);
-            removeSyncOverride(site);
-            String names =
-                    parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
-            boolean changes = !names.equals(synchronousNames(connection));
-            // A standby is about to be promoted, and its first commit has to wait already.
-            boolean promotes =
-                    standby && memory.cluster.replication().isSynchronous() && !ordered.isEmpty();
-            Deadline heeded =
-                    by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
-            if (changes) {
-                reload(site, connection, by);
-                if (!standby && !names.isEmpty()) {
-                    releaseWaiters(connection);
-                }
-                if (!names.equals(synchronousNames(connection))) {
-                    return new OrderResult.Failed(
-                            "synchronous_standby_names is overridden by "
-                                    + SyncSetting.source(connection));
-                }
+        Parameters parameters = parameters(site, role, standby);
+        writeAll(site, role, parameters, standby ? presentRecovery(site) : null);
+        removeSyncOverride(site);
+        String names =
+                parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
+        boolean changes = !names.equals(synchronousNames(site));
+        // A standby is about to be promoted, and its first commit has to wait already.
+        boolean promotes =
+                standby && memory.cluster.replication().isSynchronous() && !ordered.isEmpty();
+        Deadline heeded =
+                by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
+        if (changes) {
+            reload(site, by);
+            if (!standby && !names.isEmpty()) {
+                releaseWaiters(site);
             }
-            return commitsWait(site, connection, names, heeded) || (standby && !promotes)
-                    ? OrderResult.DONE
-                    : new OrderResult.Failed(
-                            "synchronous_standby_names is in force when the present checkpoint is over");
+            if (!names.equals(synchronousNames(site))) {
+                return new OrderResult.Failed(
+                        "synchronous_standby_names is overridden by " + SyncSetting.source(site));
+            }
         }
+        return commitsWait(site, names, heeded) || (standby && !promotes)
+                ? OrderResult.DONE
+                : new OrderResult.Failed(
+                        "synchronous_standby_names is in force when the present checkpoint is over");
     }
 
-    private String synchronousNames(Connection connection) throws SQLException {
-        String names = SyncSetting.inForce(connection);
+    private String synchronousNames(Site site) throws SQLException {
+        String names = SyncSetting.inForce(site);
         memory.checkpointer.sessionHas(names);
         return names;
     }
 
     /// Waits, bounded, until commits wait for the standbys that were ordered.
-    private boolean commitsWait(Site site, Connection connection, String names, Deadline by)
+    private boolean commitsWait(Site site, String names, Deadline by)
             throws SQLException, InterruptedException {
         Checkpointer checkpointer = memory.checkpointer;
-        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(site, connection)) {
+        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(site)) {
             if (by.hasPassed()) {
                 return false;
             }
@@ -512,9 +516,9 @@ final class Configuration {
     /// A server looks at commits that wait when a standby reports, not when the names change; and a
     /// standby that has everything reports every ten seconds only. A record in the WAL makes it
     /// report now.
-    private static void releaseWaiters(Connection connection) {
+    private static void releaseWaiters(Site site) {
         try {
-            Sql.execute(connection, "SELECT pg_logical_emit_message(false, 'tamada', '')");
+            site.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
         } catch (SQLException e) {
             // They are released a few seconds later.
         }
@@ -556,14 +560,18 @@ final class Configuration {
         }
     }
 
-    /// Makes the server read its files, and waits, bounded, until it has.
-    private void reload(Site site, Connection connection, Deadline by)
-            throws SQLException, InterruptedException {
+    /// Makes the server read its files, and waits, bounded, until it has. The signal is sent even
+    /// if the server can't be asked: the files may be what lets the agent in again.
+    private void reload(Site site, Deadline by) throws SQLException, InterruptedException {
         String query = "SELECT pg_conf_load_time()::text";
-        String before = Sql.one(connection, query);
-        tellToRead(site);
+        String before;
+        try {
+            before = site.sql.one(query);
+        } finally {
+            tellToRead(site);
+        }
         Deadline seen = by.within(RELOAD_WAIT);
-        while (Objects.equals(before, Sql.one(connection, query)) && !seen.hasPassed()) {
+        while (Objects.equals(before, site.sql.one(query)) && !seen.hasPassed()) {
             Thread.sleep(POLL);
         }
     }

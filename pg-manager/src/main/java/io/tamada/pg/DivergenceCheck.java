@@ -14,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Whether the local WAL is a prefix of a primary's history.
 final class DivergenceCheck {
 
-    private static final System.Logger LOG = System.getLogger("io.tamada.pg");
-
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
-
     private final ServerMemory memory;
 
     DivergenceCheck(ServerMemory memory) {
@@ -66,16 +62,13 @@ final class DivergenceCheck {
     private static @Nullable Local askRunning(Site site) {
         Sql.Target target = site.local();
         // A replication connection takes no SQL before PostgreSQL 10. One to a database needs no
-        // line
-        // of its own in pg_hba.conf.
-        try (Connection replication = Sql.open(target.replicating(Sql.Replication.DATABASE));
-                Connection connection = Sql.open(target)) {
-            boolean standby = "t".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
+        // line of its own in pg_hba.conf.
+        try (Connection replication = Sql.open(target.replicating(Sql.Replication.DATABASE))) {
+            boolean standby = "t".equals(site.sql.one("SELECT pg_is_in_recovery()"));
             // A running primary has written beyond any fork: what it wrote last stands for an end
             // of its own.
             String end =
-                    Sql.one(
-                            connection,
+                    site.sql.one(
                             standby
                                     ? "SELECT pg_last_wal_replay_lsn()"
                                     : "SELECT pg_current_wal_lsn()");
@@ -109,14 +102,11 @@ final class DivergenceCheck {
     private static Divergence compare(
             Site site, Local local, ServerAddress address, Upstream source, Deadline by)
             throws SQLException, InterruptedException {
-        String refused = SourceCheck.refusal(site, address);
-        if (refused != null) {
-            return new Divergence.Undecided(refused);
-        }
-        Sql.Target target =
-                site.target(address, site.settings.replication, site.settings.database)
-                        .replicating(Sql.Replication.PHYSICAL);
-        try (Connection connection = Sql.open(target)) {
+        try (Connection connection = Sql.open(SourceCheck.replication(site, address))) {
+            String refused = SourceCheck.refusal(site, address, connection);
+            if (refused != null) {
+                return new Divergence.Undecided(refused);
+            }
             SourceHistory told = SourceHistory.read(connection);
             if (local.systemId() != null && !local.systemId().equals(told.systemId())) {
                 return new Divergence.Undecided(
@@ -140,7 +130,7 @@ final class DivergenceCheck {
             if (branch != null) {
                 return new Divergence.Diverged(branch, !theirs.equals(local.timeline()));
             }
-            if (beganAlikeButDiffers(site, address, local, history)) {
+            if (beganAlikeButDiffers(site, connection, local, told)) {
                 return new Divergence.Diverged(
                         "our timeline "
                                 + local.timeline()
@@ -179,31 +169,25 @@ final class DivergenceCheck {
         return null;
     }
 
-    /// @param history the source's
     private static boolean beganAlikeButDiffers(
-            Site site, ServerAddress address, Local local, TimelineHistory history)
-            throws SQLException {
+            Site site, Connection replication, Local local, SourceHistory source)
+            throws SQLException, InterruptedException {
         TimelineHistory ours = site.data.history(local.timeline());
-        if (ours == null || ours.switches().isEmpty()) {
+        boolean shared =
+                source.timeline().equals(local.timeline())
+                        || source.history().switches().stream()
+                                .anyMatch(s -> s.parent().equals(local.timeline()));
+        if (ours == null || ours.isEmpty() || !shared) {
             return false;
         }
-        Lsn fork = ours.switches().getLast().at();
-        try (Connection source = Sql.open(SourceCheck.target(site, address))) {
-            String written = Sql.one(source, "SELECT pg_current_wal_flush_lsn()");
-            Lsn end = endOf(local.timeline(), history, written == null ? fork : Lsn.parse(written));
-            Lsn common = end.isBefore(local.position()) ? end : local.position();
-            return new BranchStart(local.timeline(), fork, common).differs(site.data, source);
-        } catch (SQLException e) {
-            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                LOG.log(
-                        System.Logger.Level.DEBUG,
-                        "the role for rewinding may not read files of the source {0}: {1}",
-                        address.urlForm(),
-                        Sql.problem(e));
-                return false;
-            }
-            throw e;
+        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        if (control == null) {
+            throw new SQLException("the local control file can't be read");
         }
+        Lsn end = endOf(local.timeline(), source.history(), source.position());
+        Lsn common = end.isBefore(local.position()) ? end : local.position();
+        return new BranchStart(local.timeline(), ours.last().at(), common)
+                .differs(site.data, control.segmentSize(), replication);
     }
 
     /// Where the source left a timeline, or where it is when it is still on it.

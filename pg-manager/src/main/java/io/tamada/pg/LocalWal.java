@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 
 /// Whether a standby that makes no progress still has WAL of its own to replay.
@@ -61,15 +60,15 @@ final class LocalWal {
         }
     }
 
-    private static boolean holdsBack(Site site) {
-        try (Connection connection = Sql.open(site.local())) {
+    static boolean holdsBack(Site site) {
+        try {
             // PostgreSQL 9.6 does not show its startup process.
             return site.data.version().atLeast(100_000)
-                    ? "t".equals(Sql.one(connection, HOLDS_BACK))
+                    ? "t".equals(site.sql.one(HOLDS_BACK))
                     : !site.files.recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
             // Before it is consistent, a server neither delays nor pauses.
-            return !SqlProbe.isStarting(e);
+            return !Sql.isStarting(e);
         }
     }
 }

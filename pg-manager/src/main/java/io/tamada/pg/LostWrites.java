@@ -149,9 +149,7 @@ final class LostWrites {
                 control.state() == ControlData.State.SHUT_DOWN
                         ? control.checkpoint()
                         : Lsn.of(Long.MAX_VALUE);
-        Sql.Target target =
-                site.target(source, site.settings.replication, site.settings.database)
-                        .replicating(Sql.Replication.PHYSICAL);
+        Sql.Target target = SourceCheck.replication(site, source);
         try (Connection connection = Sql.open(target)) {
             SourceHistory theirs = SourceHistory.read(connection);
             if (!theirs.systemId().equals(control.systemId().value())) {

@@ -6,6 +6,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Upstream;
@@ -44,12 +45,14 @@ public final class PostgresManager implements PostgresControl {
     private final Function<ClusterSettings, @Nullable PostgresSettings> effective;
     private final CommandRunner runner = new CommandRunner();
     private final ServerMemory memory = new ServerMemory();
-    private final SqlProbe probe = new SqlProbe();
+    private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
     private final Callbacks callbacks = new Callbacks(runner);
     private final StorageProbe storage;
     private final WalSupply supply;
     private final ServerLook look;
+    private final HealthWatch health;
+    private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
     private final ReplicationSlots slots;
     private final SlotProof slotProof = new SlotProof();
@@ -72,15 +75,23 @@ public final class PostgresManager implements PostgresControl {
             Function<ClusterSettings, @Nullable PostgresSettings> effective) {
         this.effective = effective;
         firstLocation = DataLocation.of(settings.dataDir);
-        site = new Site(settings, runner);
+        site = new Site(settings, runner, session);
         storage =
                 new StorageProbe(time, memory, () -> site.data, changes::tell, this::careForFiles);
         supply = new WalSupply(time, changes);
-        look = new ServerLook(time, memory, probe, changes, supply, slotProof);
+        look = new ServerLook(time, memory, changes, supply, slotProof);
+        health = new HealthWatch(time, memory, supply, changes, () -> site);
+        checkpoint = new PromotionCheckpoint(time, changes);
         configuration = new Configuration(time, memory, callbacks);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
+    }
+
+    private Connection openSession(Sql.Replication kind) throws SQLException {
+        Site now = site;
+        Sql.Target target = now.local().replicating(kind);
+        return memory.bootstrapping ? TemporaryLogin.open(now, target) : Sql.open(target);
     }
 
     /// Now and then, on a thread of its own.
@@ -115,7 +126,7 @@ public final class PostgresManager implements PostgresControl {
                             + settings.dataDir
                             + " while the agent runs");
         }
-        site = new Site(settings, runner);
+        site = new Site(settings, runner, session);
     }
 
     /// Lets the running server read its files with the next [PostgresOrder.Configure], even when
@@ -150,11 +161,13 @@ public final class PostgresManager implements PostgresControl {
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.notArchived = null;
+            memory.rewindFailure = null;
         }
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
         dataFacts = new DataFacts(location(now), look.history(now, seen), interrupted(now));
+        health.update(seen);
         return seen;
     }
 
@@ -184,6 +197,11 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
+    public ServerHealth health() {
+        return health.health();
+    }
+
+    @Override
     public @Nullable StorageFault storageFault() {
         return storage.fault();
     }
@@ -195,13 +213,20 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
-        String notArchived = memory.notArchived;
+        ServerMemory.Notice notice = memory.shutdownNotice;
         return Stream.of(
-                        notArchived == null ? List.<String>of() : List.of(notArchived),
+                        listOf(memory.notArchived),
+                        listOf(memory.rewindFailure),
+                        listOf(notice == null || notice.until().hasPassed() ? null : notice.text()),
+                        checkpoint.problems(),
                         configuration.problems(),
                         callbacks.problems(site.settings))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<String> listOf(@Nullable String problem) {
+        return problem == null ? List.of() : List.of(problem);
     }
 
     /// Both kinds of agents leave a base configuration and a copy of the dynamic one behind.
@@ -239,7 +264,7 @@ public final class PostgresManager implements PostgresControl {
                 yield slotProof.prove(now, proof);
             }
             case PostgresOrder.StartCheckpoint() -> {
-                startCheckpoint(now);
+                checkpoint.start(now);
                 yield OrderResult.DONE;
             }
             case PostgresOrder.ResumeReplay() -> resumeReplay(now);
@@ -247,22 +272,9 @@ public final class PostgresManager implements PostgresControl {
         };
     }
 
-    private void startCheckpoint(Site now) {
-        Thread.ofVirtual()
-                .name("checkpoint")
-                .start(() -> {
-                    try {
-                        boolean _ = Checkpoint.run(now, null);
-                        changes.tell();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
-    }
-
     private static OrderResult resumeReplay(Site now) {
-        try (var connection = Sql.open(now.local())) {
-            Sql.execute(connection, "SELECT pg_wal_replay_resume()");
+        try {
+            now.sql.execute("SELECT pg_wal_replay_resume()");
             return OrderResult.DONE;
         } catch (SQLException e) {
             return new OrderResult.Failed("replay could not be resumed: " + Sql.problem(e));
@@ -272,6 +284,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
         Site now = site;
+        health.taskBegins(task);
         try {
             configuration.join(now);
             return tasks.run(now, task, progress);
@@ -282,6 +295,8 @@ public final class PostgresManager implements PostgresControl {
             return new TaskResult.Failed(
                     task.title() + " failed: " + Objects.requireNonNullElse(e.getMessage(), e),
                     true);
+        } finally {
+            health.taskEnds();
         }
     }
 
@@ -329,6 +344,7 @@ public final class PostgresManager implements PostgresControl {
     public void close() {
         storage.close();
         changes.close();
-        probe.close();
+        checkpoint.close();
+        session.close();
     }
 }

@@ -42,15 +42,9 @@ final class PreloadedLibraries {
     ///
     /// @return null when nothing is known to be missing, else what to do about it
     static @Nullable String missing(Site site) {
-        Map<String, Boolean> found = new LinkedHashMap<>();
-        try (Connection connection = Sql.open(site.local());
-                Statement statement = connection.createStatement();
-                ResultSet places = statement.executeQuery(PLACES)) {
-            while (places.next()) {
-                boolean there =
-                        Files.isRegularFile(site.settings.dataDir.resolve(places.getString(2)));
-                found.merge(places.getString(1), there, Boolean::logicalOr);
-            }
+        Map<String, Boolean> found;
+        try {
+            found = site.sql.call(connection -> found(site, connection));
         } catch (SQLException e) {
             // Who can't be asked hasn't said that one is missing.
             return null;
@@ -65,5 +59,20 @@ final class PreloadedLibraries {
                 : "postgresql.parameters.shared_preload_libraries: there is no library "
                         + missing
                         + " on this machine, and PostgreSQL would not start again: install it or take it out";
+    }
+
+    /// Each library, and whether it is in one of its places.
+    private static Map<String, Boolean> found(Site site, Connection connection)
+            throws SQLException {
+        Map<String, Boolean> found = new LinkedHashMap<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet places = statement.executeQuery(PLACES)) {
+            while (places.next()) {
+                boolean there =
+                        Files.isRegularFile(site.settings.dataDir.resolve(places.getString(2)));
+                found.merge(places.getString(1), there, Boolean::logicalOr);
+            }
+        }
+        return found;
     }
 }

@@ -12,7 +12,6 @@ import io.tamada.pg.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class Promotion {
 
     private static final Duration POLL = Duration.ofMillis(5);
+
+    private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
+
+    /// Recovery waits for queries on a standby for up to `max_standby_streaming_delay`, which may
+    /// be for ever.
+    private static final String END_CONFLICTS =
+"""
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
+AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin')))\
+""";
 
     private final TimeSource time;
     private final ServerMemory memory;
@@ -34,18 +45,18 @@ final class Promotion {
         this.changes = changes;
     }
 
+    /// @param timeout for how long recovery may make no progress
     TaskResult promote(Site site, HeldLease lease, Duration timeout, TaskProgress progress)
             throws InterruptedException {
-        Deadline by = Deadline.after(time, timeout);
+
         TaskResult.Failed refused = prePromote(site, progress);
         if (refused != null) {
             return refused;
         }
-        Connection connection = null;
+
         try {
-            // Connected before, so that the end of recovery is seen at once.
-            connection = Sql.open(site.local());
-            if (!inRecovery(connection)) {
+
+            if (!inRecovery(site)) {
                 return promoted(site);
             }
             if (Thread.interrupted()) {
@@ -56,24 +67,25 @@ final class Promotion {
                 return refused;
             }
             if (!site.data.version().atLeast(130_000)) {
-                resumeReplay(site, connection);
+                resumeReplay(site);
             }
-            return awaitWritable(site, connection, by);
+            return awaitWritable(site, timeout);
         } catch (IOException e) {
             return new TaskResult.Failed("the order to promote can't be written: " + e, true);
         } catch (SQLException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             return new TaskResult.Failed(
                     "PostgreSQL doesn't answer while it is promoted: " + Sql.problem(e), true);
-        } finally {
-            Sql.closeQuietly(connection);
         }
     }
 
     /// Before PostgreSQL 13 a server whose replay somebody has paused doesn't look at the order.
-    private static void resumeReplay(Site site, Connection connection) {
+    private static void resumeReplay(Site site) {
         String resume = site.data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
         try {
-            Sql.execute(connection, "SELECT " + resume + "_replay_resume()");
+            site.sql.execute("SELECT " + resume + "_replay_resume()");
         } catch (SQLException e) {
             // It has ended recovery already.
         }
@@ -103,13 +115,19 @@ final class Promotion {
 
     /// The order can't be taken back. Where nobody wants it any more, the server is stopped before
     /// it accepts writes.
-    private TaskResult awaitWritable(Site site, Connection connection, Deadline by)
+    private TaskResult awaitWritable(Site site, Duration timeout)
             throws SQLException, InterruptedException {
         boolean wanted = false;
         try {
             configuration.changeRole(site, MemberRole.PROMOTED);
-            while (inRecovery(connection)) {
-                if (by.hasPassed()) {
+            ProgressMeter meter = ProgressMeter.ofWork(time, () -> ServerProcesses.startup(site));
+            Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
+            while (inRecovery(site)) {
+                if (conflicts.hasPassed() && site.data.version().atLeast(100_000)) {
+                    site.sql.execute(END_CONFLICTS);
+                    conflicts = Deadline.after(time, CONFLICT_WAIT);
+                }
+                if (meter.hasStalledFor(timeout)) {
                     wanted = true;
                     return new TaskResult.Failed(
                             "PostgreSQL was told to promote and has not ended recovery in time",
@@ -147,8 +165,8 @@ final class Promotion {
         return TaskResult.success();
     }
 
-    private static boolean inRecovery(Connection connection) throws SQLException {
-        return !"f".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
+    private static boolean inRecovery(Site site) throws SQLException {
+        return !"f".equals(site.sql.one("SELECT pg_is_in_recovery()"));
     }
 
     private static TaskResult.@Nullable Failed prePromote(Site site, TaskProgress progress)

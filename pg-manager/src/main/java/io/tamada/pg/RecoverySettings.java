@@ -58,8 +58,7 @@ record RecoverySettings(Map<String, String> parameters, String passfile) {
         Map<String, String> p = new TreeMap<>();
         Map<String, String> wanted = new TreeMap<>(settings.recoveryConf);
         Map<String, String> generic = settings.parameters.base();
-        if (generic != null && generic.keySet().stream().anyMatch(NAMES::contains)) {
-            wanted.clear();
+        if (generic != null) {
             generic.forEach((name, value) -> {
                 if (NAMES.contains(name)) {
                     wanted.put(name, value);

@@ -26,8 +26,8 @@ final class ReplicationSlots {
 
     /// @param by what isn't done by then is left to another time
     OrderResult sync(Site site, SlotPlan plan, Deadline by) throws InterruptedException {
-        try (Connection connection = Sql.open(site.local())) {
-            return new Pass(site, plan, connection, by).run();
+        try {
+            return new Pass(site, plan, by).run();
         } catch (SQLException e) {
             return new OrderResult.Failed("replication slots can't be read: " + Sql.problem(e));
         }
@@ -36,23 +36,22 @@ final class ReplicationSlots {
     private static final class Pass {
         private final Site site;
         private final SlotPlan plan;
-        private final Connection connection;
+
         private final Deadline by;
         private final int version;
         private final boolean standby;
         private final Map<String, SlotFacts> slots;
         private final List<String> problems = new ArrayList<>();
 
-        Pass(Site site, SlotPlan plan, Connection connection, Deadline by) throws SQLException {
+        Pass(Site site, SlotPlan plan, Deadline by) throws SQLException {
             this.site = site;
             this.plan = plan;
-            this.connection = connection;
+
             this.by = by;
-            version =
-                    Integer.parseInt(
-                            String.valueOf(Sql.one(connection, "SHOW server_version_num")));
-            standby = "t".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
-            slots = read(connection, version);
+            version = Integer.parseInt(String.valueOf(site.sql.one("SHOW server_version_num")));
+            standby = "t".equals(site.sql.one("SELECT pg_is_in_recovery()"));
+            int running = version;
+            slots = site.sql.call(connection -> read(connection, running));
         }
 
         OrderResult run() {
@@ -216,7 +215,7 @@ final class ReplicationSlots {
 
         private boolean did(String what, String sql) {
             try {
-                Sql.execute(connection, sql);
+                site.sql.execute(sql);
                 return true;
             } catch (SQLException e) {
                 problems.add(what + ": " + Sql.problem(e));

@@ -65,6 +65,16 @@ final class Rewind {
             return new TaskResult.Failed(inconsistent, false);
         }
         ServerAddress address = SourceCheck.primaryOf(site, given);
+        try {
+            // Before the stop: a standby that can't be rewound can still serve reads.
+            String gate = SourceCheck.notCheckpointed(site, address);
+            if (gate != null) {
+                return new TaskResult.Failed(gate, true);
+            }
+        } catch (SQLException e) {
+            return new TaskResult.Failed(
+                    "the rewind role can't query the source: " + Sql.problem(e), true);
+        }
         TaskResult stopped =
                 stop.stop(
                         site,
@@ -75,14 +85,6 @@ final class Rewind {
         }
         ArchiveCommands archive = new ArchiveCommands(site);
         archive.archiveReady();
-        try {
-            String gate = SourceCheck.notCheckpointed(site, address);
-            if (gate != null) {
-                return new TaskResult.Failed(gate, true);
-            }
-        } catch (SQLException e) {
-            return new TaskResult.Failed("the source can't be asked: " + Sql.problem(e), true);
-        }
         LostWrites.Report lost;
         try {
             lost = LostWrites.save(site, address, true);

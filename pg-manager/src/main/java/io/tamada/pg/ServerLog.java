@@ -12,6 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The file with the server's own output: what a start that failed had to say, and without
 /// `logging_collector` its whole log.
@@ -20,6 +24,10 @@ final class ServerLog {
     private static final System.Logger LOG = System.getLogger(ServerLog.class.getName());
     private static final long ROTATE_BYTES = 32L << 20;
     private static final int TAIL_BYTES = 16 * 1024;
+
+    private static final Pattern REPLICATION_ERROR =
+            Pattern.compile(
+                    "could not (start WAL streaming|connect to the primary server|receive data from WAL stream).*");
 
     private final Path file;
     private final long start;
@@ -93,6 +101,13 @@ final class ServerLog {
                         .toList();
         List<String> chosen = serious.isEmpty() ? lines : serious;
         return String.join(" | ", chosen.subList(Math.max(0, chosen.size() - 4), chosen.size()));
+    }
+
+    /// The latest complaint of the WAL receiver; null when this file has none, as with
+    /// `logging_collector`.
+    static @Nullable String lastReplicationError(Path file) {
+        Matcher m = REPLICATION_ERROR.matcher(new ServerLog(file, 0).tail());
+        return m.results().map(MatchResult::group).reduce((_, later) -> later).orElse(null);
     }
 
     private String tail() {

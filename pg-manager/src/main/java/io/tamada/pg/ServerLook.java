@@ -23,9 +23,12 @@ final class ServerLook {
     /// is unresponsive.
     private static final Duration LOOK_MAX = Duration.ofMillis(1500);
 
+    /// A caller without any time left still gets the answer of a healthy server.
+    private static final Duration LOOK_MIN = Duration.ofMillis(100);
+
     private final TimeSource time;
     private final ServerMemory memory;
-    private final SqlProbe probe;
+    private final SqlProbe probe = new SqlProbe();
     private final Changes changes;
     private final WalSupply supply;
     private final SlotProof slotProof;
@@ -40,13 +43,12 @@ final class ServerLook {
     ServerLook(
             TimeSource time,
             ServerMemory memory,
-            SqlProbe probe,
             Changes changes,
             WalSupply supply,
             SlotProof slotProof) {
         this.time = time;
         this.memory = memory;
-        this.probe = probe;
+
         this.changes = changes;
         this.supply = supply;
         this.slotProof = slotProof;
@@ -124,7 +126,7 @@ final class ServerLook {
 
     private LocalPostgres down(Site site, Deadline within) throws InterruptedException {
         boolean crashed = memory.hasCrashed();
-        probe.drop();
+        site.sql.drop();
         supply.isFine();
         if (memory.mayHaveOrphans) {
             memory.mayHaveOrphans = !site.postmaster.killOrphans();
@@ -153,7 +155,7 @@ final class ServerLook {
     }
 
     private LocalPostgres stopping(Site site, Deadline within) throws InterruptedException {
-        probe.drop();
+        site.sql.drop();
         return new LocalPostgres.Stopping(site.control.read(within.remaining()), wasPrimary(site));
     }
 
@@ -173,15 +175,15 @@ final class ServerLook {
     }
 
     private LocalPostgres asked(Site site, Deadline within) throws InterruptedException {
-        return switch (probe.ask(site.local(), within.remaining())) {
+        SqlProbe.Result result = probe.ask(site.sql, within.remaining().plus(LOOK_MIN));
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return switch (result) {
             // Before PostgreSQL 10 its file does not tell which of the two it is.
             case SqlProbe.Result.NotYet() ->
                     memory.isLeaving() ? stopping(site, within) : starting(site, within);
-            case SqlProbe.Result.Full(String problem) -> {
-                // It did answer, so it isn't hung, for however long it goes on.
-                memory.unresponsiveSinceNanos = null;
-                yield unresponsive(site, within, problem);
-            }
+
             case SqlProbe.Result.Failed(String problem) -> unresponsive(site, within, problem);
             // Sessions outlive a killed postmaster for a moment, and see that its standbys are
             // gone.
@@ -253,8 +255,8 @@ final class ServerLook {
         if (!memory.checkpointer.mayIgnore(names)) {
             return names;
         }
-        try (Connection connection = Sql.open(site.local())) {
-            return memory.checkpointer.hasCaughtUp(site, connection) ? names : "";
+        try {
+            return memory.checkpointer.hasCaughtUp(site) ? names : "";
         } catch (SQLException e) {
             // The next look asks again.
             return "";

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.time.Deadline;
 import io.tamada.pg.process.OsProcess;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +49,12 @@ final class ServerMemory {
     /// none.
     volatile @Nullable String notArchived;
 
+    /// Why the last rewind has to be repeated; null when it need not.
+    volatile @Nullable String rewindFailure;
+
+    /// What blocked the last shutdown; null for nothing.
+    volatile @Nullable Notice shutdownNotice;
+
     volatile @Nullable Long startingSinceNanos;
     volatile @Nullable Long unresponsiveSinceNanos;
 
@@ -88,6 +95,9 @@ final class ServerMemory {
     synchronized void fill(boolean begins) {
         filling = begins;
     }
+
+    /// A problem that is over, and is reported for a while.
+    record Notice(String text, Deadline until) {}
 
     /// Work on a file.
     interface FileWork<T> {

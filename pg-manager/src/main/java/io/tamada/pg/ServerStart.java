@@ -87,6 +87,7 @@ final class ServerStart {
             }
             site.data.closeToOthers();
             Parameters parameters = write(site, mode);
+            TemporaryLogin.remove(site);
             makeDirectories(parameters);
             LockFiles locks = new LockFiles(site);
             locks.releaseData();

@@ -15,14 +15,20 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Stops the server: asked first, harder when its time is over.
+/// Stops the server: asked first, harder when its time is over or it makes no progress.
 final class ServerStop {
 
     private static final System.Logger LOG = System.getLogger(ServerStop.class.getName());
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
+
+    private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
+
+    /// How long it is reported that consumers were disconnected.
+    private static final Duration NOTICE = Duration.ofMinutes(5);
 
     private final TimeSource time;
     private final ServerMemory memory;
@@ -39,8 +45,8 @@ final class ServerStop {
     /// How to stop.
     ///
     /// @param checkpoint one beforehand
-    /// @param checkpointWithin how long that one may take; null for as long as it takes
-    /// @param timeout when to become harder; null for never
+    /// @param checkpointWithin how long that one may take; null for as long as it makes progress
+    /// @param timeout when to become harder; null for when it makes no progress
     /// @param tellCallback whether `on_stop` is called; not as part of a restart
     record How(
             Mode mode,
@@ -75,7 +81,12 @@ final class ServerStop {
         boolean ready = site.status(running.file()).equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
-            Checkpoint.run(site, how.checkpointWithin());
+            ProgressMeter meter =
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(site));
+            Checkpoint.run(
+                    site.local(),
+                    how.checkpointWithin(),
+                    () -> meter.hasStalledFor(ShutdownWatch.stallLimit(site)));
         }
         progress.state(PostgresState.STOPPING);
         progress.detail("stopping");
@@ -101,35 +112,43 @@ final class ServerStop {
 
     private boolean signalAndWait(Site site, OsProcess process, How how)
             throws InterruptedException {
-        process.signal(how.mode() == Mode.FAST ? Signal.INT : Signal.QUIT);
-        if (awaitGone(site, process, how.timeout())) {
-            return true;
-        }
         if (how.mode() == Mode.FAST) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "PostgreSQL did not stop within {0}: stopping it at once",
-                    how.timeout());
-            process.signal(Signal.QUIT);
-            if (awaitGone(site, process, how.timeout())) {
+            ShutdownWatch watch = new ShutdownWatch(site, time);
+            process.signal(Signal.INT);
+            boolean gone = awaitGone(site, process, how.timeout(), watch);
+            String notice = watch.notice();
+            memory.shutdownNotice =
+                    notice == null
+                            ? null
+                            : new ServerMemory.Notice(notice, Deadline.after(time, NOTICE));
+            if (gone) {
                 return true;
             }
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The fast shutdown has timed out or makes no progress: switching to an immediate shutdown");
+        }
+        process.signal(Signal.QUIT);
+        Duration limit = Objects.requireNonNullElse(how.timeout(), IMMEDIATE_WAIT);
+        if (process.awaitExit(limit)) {
+            return true;
         }
         LOG.log(
                 System.Logger.Level.WARNING,
                 "PostgreSQL did not stop within {0}: killing it",
-                how.timeout());
+                limit);
         return site.postmaster.kill();
     }
 
     /// Tells those who wait for it as soon as the shutdown checkpoint is on disk: the server goes
     /// on living until its standbys have it.
-    private boolean awaitGone(Site site, OsProcess process, @Nullable Duration timeout)
+    private boolean awaitGone(
+            Site site, OsProcess process, @Nullable Duration timeout, ShutdownWatch watch)
             throws InterruptedException {
         Deadline by = Deadline.after(time, timeout == null ? CommandRunner.UNLIMITED : timeout);
         boolean told = false;
         while (process.isAlive()) {
-            if (by.hasPassed()) {
+            if (by.hasPassed() || !watch.mayGoOn(told)) {
                 return false;
             }
             if (!told && site.control.hasChanged()) {

@@ -6,7 +6,6 @@ import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +27,11 @@ final class Site {
     final IntentFile intents;
     final AutoConf autoConf;
     final ParameterTrial trial;
+    final KeptSession sql;
 
-    Site(PostgresSettings settings, CommandRunner runner) {
+    /// @param sql outlives a change of the settings
+    Site(PostgresSettings settings, CommandRunner runner, KeptSession sql) {
+        this.sql = sql;
         this.settings = settings;
         this.runner = runner;
         data = new DataDirectory(settings.dataDir);
@@ -179,10 +181,11 @@ final class Site {
         if (!file.status().isEmpty() || !version.isKnown() || version.atLeast(100_000)) {
             return file.status();
         }
-        try (Connection _ = Sql.open(local())) {
+        try {
+            sql.execute("SELECT 1");
             return "ready";
         } catch (SQLException e) {
-            return SqlProbe.isStarting(e) || file.port() == 0 ? "starting" : "";
+            return Sql.isStarting(e) || file.port() == 0 ? "starting" : "";
         }
     }
 

@@ -90,11 +90,10 @@ final class SlotProof {
         if (address == null) {
             return new OrderResult.Failed("there is no leader to ask");
         }
-        try (Connection primary = Sql.open(SourceCheck.target(site, address));
-                Connection here = Sql.open(site.local())) {
+        try (Connection primary = Sql.open(SourceCheck.target(site, address))) {
             Integer kept = keptFor(order.feedbackSlot(), primary);
             if (kept != null && horizon != null && !isBefore(kept, horizon)) {
-                prove(here, kept);
+                proven.addAll(site.sql.call(here -> covered(here, kept)));
             }
             return OrderResult.DONE;
         } catch (SQLException e) {
@@ -125,16 +124,19 @@ final class SlotProof {
         return ours;
     }
 
-    private void prove(Connection here, int kept) throws SQLException {
+    /// The local slots that need nothing older than what the leader keeps.
+    private static Set<String> covered(Connection here, int kept) throws SQLException {
+        Set<String> names = new HashSet<>();
         try (Statement statement = here.createStatement();
                 ResultSet rows = statement.executeQuery(HERE)) {
             while (rows.next()) {
                 Integer needed = transaction(rows.getString("horizon"));
                 if (needed != null && !isBefore(needed, kept)) {
-                    proven.add(rows.getString("name"));
+                    names.add(rows.getString("name"));
                 }
             }
         }
+        return names;
     }
 
     private static @Nullable Integer transaction(@Nullable String number) {

@@ -2,10 +2,14 @@ package io.tamada.pg;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Whether another server may be compared with or rewound from: only a primary may.
+///
+/// A comparison uses the replication connection alone, which every standby has. The rewind role
+/// logs in only where `pg_rewind` or a copy of logical slots needs it.
 final class SourceCheck {
 
     private static final String ON_ONE_TIMELINE =
@@ -14,6 +18,12 @@ final class SourceCheck {
 
     private SourceCheck() {}
 
+    static Sql.Target replication(Site site, ServerAddress address) {
+        return site.target(address, site.settings.replication, site.settings.database)
+                .replicating(Sql.Replication.PHYSICAL);
+    }
+
+    /// As the rewind role.
     static Sql.Target target(Site site, ServerAddress address) {
         Sql.Target target = site.target(address, site.rewindRole(), site.settings.database);
         boolean several = address.host().contains(",");
@@ -48,10 +58,37 @@ final class SourceCheck {
 
     /// Null when it is a primary, else why it can't be used.
     static @Nullable String refusal(Site site, ServerAddress address) throws SQLException {
+        try (Connection connection = Sql.open(replication(site, address))) {
+            return refusal(site, address, connection);
+        }
+    }
+
+    static @Nullable String refusal(Site site, ServerAddress address, Connection replication)
+            throws SQLException {
+        return isInRecovery(site, address, replication)
+                ? "the source " + address.urlForm() + " is in recovery"
+                : null;
+    }
+
+    /// A replication connection takes `SHOW` since PostgreSQL 10. Where that leaves doubt the
+    /// rewind role asks, if it may log in.
+    private static boolean isInRecovery(Site site, ServerAddress address, Connection replication)
+            throws SQLException {
+        int major = replication.getMetaData().getDatabaseMajorVersion();
+        if (major >= 14) {
+            return "on".equals(Sql.one(replication, "SHOW in_hot_standby"));
+        }
+        if (major >= 10
+                && "off".equals(Sql.one(replication, "SHOW default_transaction_read_only"))) {
+            return "on".equals(Sql.one(replication, "SHOW transaction_read_only"));
+        }
         try (Connection connection = Sql.open(target(site, address))) {
-            return "f".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"))
-                    ? null
-                    : "the source " + address.urlForm() + " is in recovery";
+            return "t".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
+        } catch (SQLException e) {
+            if (Sql.isLoginRefused(e)) {
+                return false;
+            }
+            throw e;
         }
     }
 
@@ -73,7 +110,7 @@ final class SourceCheck {
                                             connection,
                                             "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
             if (superuser
-                    && Checkpoint.run(target(site, address), java.time.Duration.ofMinutes(30))) {
+                    && Checkpoint.run(target(site, address), Duration.ofMinutes(30), () -> false)) {
                 return null;
             }
         }

@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import java.sql.Connection;
@@ -12,10 +13,11 @@ import java.sql.Statement;
 /// @param systemId of its cluster
 /// @param timeline the one it is on
 /// @param history how it got there
-record SourceHistory(String systemId, Timeline timeline, TimelineHistory history) {
+/// @param position how much WAL it has
+record SourceHistory(String systemId, Timeline timeline, TimelineHistory history, Lsn position) {
 
     /// What `IDENTIFY_SYSTEM` answers.
-    record Identity(String systemId, Timeline timeline) {
+    record Identity(String systemId, Timeline timeline, Lsn position) {
 
         static Identity of(Connection connection) throws SQLException {
             try (Statement statement = connection.createStatement();
@@ -25,7 +27,8 @@ record SourceHistory(String systemId, Timeline timeline, TimelineHistory history
                 }
                 return new Identity(
                         String.valueOf(system.getString("systemid")),
-                        Timeline.of(system.getInt("timeline")));
+                        Timeline.of(system.getInt("timeline")),
+                        Lsn.parse(SqlProbe.text(system, "xlogpos")));
             }
         }
     }
@@ -37,7 +40,8 @@ record SourceHistory(String systemId, Timeline timeline, TimelineHistory history
             return new SourceHistory(
                     identity.systemId(),
                     identity.timeline(),
-                    history(statement, identity.timeline()));
+                    history(statement, identity.timeline()),
+                    identity.position());
         }
     }
 

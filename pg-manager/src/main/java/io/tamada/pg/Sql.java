@@ -127,14 +127,16 @@ final class Sql {
             p.setProperty("targetServerType", "primary");
         }
         switch (target.replication()) {
-            case NO ->
-                    p.setProperty(
-                            "options",
-                            "-c statement_timeout="
-                                    + target.statementTimeout().toMillis()
-                                    + " -c search_path=pg_catalog");
+            case NO -> {}
             case PHYSICAL -> p.setProperty("replication", "true");
             case DATABASE -> p.setProperty("replication", "database");
+        }
+        if (target.replication() != Replication.PHYSICAL) {
+            p.setProperty(
+                    "options",
+                    "-c statement_timeout="
+                            + target.statementTimeout().toMillis()
+                            + " -c search_path=pg_catalog");
         }
         Connection connection = DRIVER.connect(url(target, p), p);
         if (connection == null) {
@@ -192,6 +194,33 @@ final class Sql {
                 // It is gone either way.
             }
         }
+    }
+
+    /// Closes a connection without waiting for the server.
+    static void abort(@Nullable Connection connection) {
+        if (connection != null) {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException e) {
+                // It is gone either way.
+            }
+        }
+    }
+
+    /// The postmaster lives, and takes no connections yet or any more.
+    static boolean isStarting(SQLException e) {
+        return "57P03".equals(e.getSQLState());
+    }
+
+    /// All connection slots are in use.
+    static boolean isFull(SQLException e) {
+        return "53300".equals(e.getSQLState());
+    }
+
+    /// The server rejects the login, or asks for a password that is not configured.
+    static boolean isLoginRefused(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        return state.startsWith("28") || state.equals("08004");
     }
 
     static String literal(String text) {

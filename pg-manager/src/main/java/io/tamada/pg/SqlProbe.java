@@ -15,36 +15,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the local server what it does: three short statements in one round trip, on a connection
-/// that is kept.
-final class SqlProbe implements AutoCloseable {
+/// Asks the local server what it does: three short statements in one round trip.
+final class SqlProbe {
 
-    /// "the database system is starting up", "… is shutting down", "… is in recovery mode".
-    private static final String CANNOT_CONNECT_NOW = "57P03";
+    private volatile @Nullable Prepared prepared;
 
-    private static final String TOO_MANY_CONNECTIONS = "53300";
-
-    private final ReentrantLock calls = new ReentrantLock();
-    private @Nullable Connection connection;
-    private @Nullable String queries;
-    private int version;
-
-    /// The postmaster lives, and takes no connections yet or any more.
-    static boolean isStarting(SQLException e) {
-        return CANNOT_CONNECT_NOW.equals(e.getSQLState());
-    }
+    /// What depends on the version of the server behind a connection.
+    private record Prepared(Connection connection, int version, String queries) {}
 
     sealed interface Result {
         record Answered(Facts facts) implements Result {}
 
         /// It lives and takes no connections for now.
         record NotYet() implements Result {}
-
-        /// It lives and works: all its connections are taken, ours not being among them.
-        record Full(String problem) implements Result {}
 
         /// It didn't answer, or not with what was asked for.
         ///
@@ -79,59 +64,29 @@ final class SqlProbe implements AutoCloseable {
 
     record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
 
-    /// Asks; the connection is made or made anew when needed.
-    Result ask(Sql.Target target, Duration atMost) {
-        calls.lock();
+    Result ask(KeptSession session, Duration atMost) {
         try {
-            return askOnce(target, atMost);
-        } finally {
-            calls.unlock();
-        }
-    }
-
-    private Result askOnce(Sql.Target target, Duration atMost) {
-        boolean fresh = connection == null;
-        try {
-            return new Result.Answered(query(target, atMost));
+            return new Result.Answered(session.call(atMost, this::query));
         } catch (SQLException e) {
-            drop();
-            if (isStarting(e)) {
-                return new Result.NotYet();
-            }
-            if (TOO_MANY_CONNECTIONS.equals(e.getSQLState())) {
-                return new Result.Full(Sql.problem(e));
-            }
-            boolean brokenBefore = !fresh && isConnectionLoss(e);
-            // The server was restarted behind the kept connection, or ended it: one new attempt.
-            return brokenBefore ? askOnce(target, atMost) : new Result.Failed(Sql.problem(e));
+            return Sql.isStarting(e) ? new Result.NotYet() : new Result.Failed(Sql.problem(e));
         }
     }
 
-    private static boolean isConnectionLoss(SQLException e) {
-        String state = e.getSQLState();
-        boolean timeout = e.getCause() instanceof java.net.SocketTimeoutException;
-        return !timeout && state != null && (state.startsWith("08") || state.startsWith("57P"));
-    }
-
-    private Facts query(Sql.Target target, Duration atMost) throws SQLException {
-        Connection open = connection;
-        if (open == null) {
-            open = Sql.open(target);
-            connection = open;
-            version =
-                    Integer.parseInt(
-                            String.valueOf(
-                                    Sql.one(open, "SELECT current_setting('server_version_num')")));
-            queries = queries(version);
+    private Facts query(Connection open) throws SQLException {
+        Prepared known = prepared;
+        if (known == null || !known.connection().equals(open)) {
+            int version =
+                    Integer.parseInt(String.valueOf(Sql.one(open, "SHOW server_version_num")));
+            known = new Prepared(open, version, queries(version));
+            prepared = known;
         }
-        open.setNetworkTimeout(Runnable::run, (int) Math.max(100, atMost.toMillis()));
         try (Statement statement = open.createStatement()) {
-            statement.execute(String.valueOf(queries));
+            statement.execute(known.queries());
             List<WalSender> senders = new ArrayList<>();
             Map<String, SlotFacts> slots = new HashMap<>();
             try (ResultSet rows = statement.getResultSet()) {
                 rows.next();
-                Facts facts = facts(rows, senders, slots);
+                Facts facts = facts(known.version(), rows, senders, slots);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
                 readSenders(statement, senders);
                 statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
@@ -143,7 +98,8 @@ final class SqlProbe implements AutoCloseable {
         }
     }
 
-    private Facts facts(ResultSet r, List<WalSender> senders, Map<String, SlotFacts> slots)
+    private static Facts facts(
+            int version, ResultSet r, List<WalSender> senders, Map<String, SlotFacts> slots)
             throws SQLException {
         long receiverPid = r.getLong("receiver_pid");
         Receiver receiver =
@@ -274,7 +230,7 @@ final class SqlProbe implements AutoCloseable {
             """
             SELECT application_name, usename::text AS usename, host(client_addr) AS client, state, sync_state,
                 sync_priority, write_lsn::text AS write_lsn, flush_lsn::text AS flush_lsn, replay_lsn::text AS replay_lsn
-            FROM pg_stat_replication\
+            FROM pg_stat_replication WHERE pid <> pg_backend_pid()\
             """;
 
     static String slots(int version) {
@@ -288,30 +244,5 @@ final class SqlProbe implements AutoCloseable {
                         version >= 170_000 ? "failover" : "false",
                         version >= 170_000 ? "synced" : "false",
                         version >= 130_000 ? "coalesce(wal_status = 'lost', false)" : "false");
-    }
-
-    /// Lets go of the connection without waiting for the server.
-    void drop() {
-        Connection open = connection;
-        connection = null;
-        if (open != null) {
-            try {
-                open.abort(Runnable::run);
-            } catch (SQLException e) {
-                // It is gone either way.
-            }
-        }
-    }
-
-    @Override
-    public void close() {
-        calls.lock();
-        try {
-            Connection open = connection;
-            connection = null;
-            Sql.closeQuietly(open);
-        } finally {
-            calls.unlock();
-        }
     }
 }

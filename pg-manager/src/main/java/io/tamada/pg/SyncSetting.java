@@ -2,7 +2,6 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +36,8 @@ final class SyncSetting {
     private static String found(Site site) throws InterruptedException {
         String written = site.files.writtenByAnybody(Parameters.SYNCHRONOUS_STANDBY_NAMES);
         if (site.postmaster.find() != null) {
-            try (Connection connection = Sql.open(site.local())) {
-                String running = inForce(connection);
+            try {
+                String running = inForce(site);
                 return running.isEmpty() && written != null ? written : running;
             } catch (SQLException e) {
                 // The files have it too.
@@ -47,16 +46,14 @@ final class SyncSetting {
         return written != null ? written : site.configured(Parameters.SYNCHRONOUS_STANDBY_NAMES);
     }
 
-    static String inForce(Connection connection) throws SQLException {
-        return String.valueOf(
-                Sql.one(connection, "SELECT current_setting('synchronous_standby_names')"));
+    static String inForce(Site site) throws SQLException {
+        return String.valueOf(site.sql.one("SELECT current_setting('synchronous_standby_names')"));
     }
 
     /// Where the effective value comes from.
-    static String source(Connection connection) throws SQLException {
+    static String source(Site site) throws SQLException {
         return String.valueOf(
-                Sql.one(
-                        connection,
+                site.sql.one(
                         "SELECT coalesce(sourcefile, source) FROM pg_settings WHERE name = 'synchronous_standby_names'"));
     }
 }

@@ -83,7 +83,16 @@ final class Tasks {
                 TaskResult result = promotion.promote(site, lease, timeout, progress);
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
-            case PostgresTask.Rewind(Upstream source) -> rewind.run(site, source, progress);
+            case PostgresTask.Rewind(Upstream source) -> {
+                TaskResult result = rewind.run(site, source, progress);
+                memory.rewindFailure =
+                        result instanceof TaskResult.Failed(String problem, boolean retry) && retry
+                                ? "the data has to be rewound, but "
+                                        + problem
+                                        + "; check that postgresql.authentication.rewind may log in to the leader, or reinitialize this member"
+                                : null;
+                yield result;
+            }
             case PostgresTask.CrashRecovery() -> CrashRecovery.run(site, memory);
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
                     copySlots(site, leader, names, progress, fence);
@@ -214,16 +223,11 @@ final class Tasks {
                     }
                 };
         restarting.state(PostgresState.RESTARTING);
-        // The checkpoint beforehand takes as long as it takes, since clients go on meanwhile.
-        Duration patience =
-                timeout.compareTo(site.settings.startTimeout) < 0
-                        ? site.settings.startTimeout
-                        : timeout;
+
         TaskResult stopped =
                 stop.stop(
                         site,
-                        new ServerStop.How(
-                                PostgresTask.Stop.Mode.FAST, true, null, patience, false),
+                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, true, null, false),
                         restarting);
         if (!stopped.succeeded()) {
             progress.state(PostgresState.RESTART_FAILED);
@@ -301,11 +305,7 @@ final class Tasks {
         TaskResult stopped =
                 stop.stop(
                         site,
-                        new ServerStop.How(
-                                PostgresTask.Stop.Mode.FAST,
-                                false,
-                                site.settings.startTimeout,
-                                false),
+                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, false),
                         progress);
         if (!stopped.succeeded()) {
             return stopped;

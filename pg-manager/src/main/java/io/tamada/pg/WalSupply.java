@@ -2,20 +2,19 @@ package io.tamada.pg;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.OsProcess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyDual;
 
-/// Finds out that the WAL which a standby needs next is gone at its source.
+/// Finds out why a standby receives no WAL, above all whether the WAL that it needs next is gone at
+/// its source.
 ///
 /// The server reports it only in its log. So when it has stayed at one WAL file for a while, and
 /// has nothing left to replay from its own disk, its source is asked for that file.
@@ -28,10 +27,6 @@ final class WalSupply {
 
     private static final Duration AGAIN = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final Duration POLL = Duration.ofMillis(20);
-
-    /// What the source says of a file that it has thrown away.
-    private static final String UNDEFINED_FILE = "58P01";
 
     private final TimeSource time;
     private final Changes changes;
@@ -40,6 +35,8 @@ final class WalSupply {
     private boolean asking;
     private long askedNanos;
     private @Nullable Finding finding;
+    private @Nullable String error;
+    private boolean delayed;
 
     /// Where the WAL should come from.
     ///
@@ -70,6 +67,11 @@ final class WalSupply {
         }
     }
 
+    /// @param gone the server needs the file from its source, and the source has removed it
+    /// @param delayed the server holds back WAL that it has
+    /// @param error why it can't stream; null when that is not known
+    record Diagnosis(boolean gone, boolean delayed, @Nullable String error) {}
+
     private record Wait(String file, Source source, long sinceNanos) {}
 
     private record Finding(String problem, boolean archive, long sinceNanos) {}
@@ -94,6 +96,18 @@ final class WalSupply {
     synchronized void isFine() {
         wait = null;
         finding = null;
+        error = null;
+        delayed = false;
+    }
+
+    /// Why the standby can't stream; null when that is not known.
+    synchronized @Nullable String error() {
+        return error;
+    }
+
+    /// Whether it holds back WAL that it has.
+    synchronized boolean isDelayed() {
+        return delayed;
     }
 
     /// The server recovers, and doesn't stream.
@@ -101,14 +115,20 @@ final class WalSupply {
         OsProcess process = startup(postmaster);
         Progress progress = process == null ? null : Progress.of(process.title());
         // While a command restores a file nothing is known yet.
-        if (process == null || progress == null || !process.children().isEmpty()) {
+        if (process == null || progress == null) {
+            return;
+        }
+        if (!process.children().isEmpty()) {
+            synchronized (this) {
+                error = Objects.requireNonNullElse(error, "restore_command has not ended");
+            }
             return;
         }
         Wait due = due(progress, source);
         if (due != null) {
             Thread.ofVirtual()
                     .name("wal-supply")
-                    .start(() -> answered(due, isMissing(site, due.source(), due.file())));
+                    .start(() -> answered(due, examine(site, due.source(), due.file())));
         }
     }
 
@@ -151,9 +171,14 @@ final class WalSupply {
         return known;
     }
 
-    private void answered(Wait about, boolean gone) {
+    private void answered(Wait about, Diagnosis diagnosis) {
+        boolean gone = diagnosis.gone();
         synchronized (this) {
             asking = false;
+            if (about.equals(wait)) {
+                error = diagnosis.error();
+                delayed = diagnosis.delayed();
+            }
             if (!about.equals(wait) || gone == (finding != null)) {
                 return;
             }
@@ -169,45 +194,25 @@ final class WalSupply {
         changes.tell();
     }
 
-    /// Whether the server needs this file from its source, and the source has removed it.
-    static boolean isMissing(Site site, Source source, String file) {
+    static Diagnosis examine(Site site, Source source, String file) {
         try {
             ControlFile.Read control = site.control.readAll(ANSWER);
             WalSegment segment =
                     control == null ? null : WalSegment.parse(file, control.segmentSize());
-            Sql.Target target =
-                    site.target(source.address(), site.settings.replication, site.settings.database)
-                            .replicating(Sql.Replication.PHYSICAL);
-            return segment != null
-                    && !LocalWal.hasMoreToReplay(site, segment)
-                    && isGone(target, segment.timeline(), segment.start());
+            if (segment == null || LocalWal.hasMoreToReplay(site, segment)) {
+                return new Diagnosis(false, LocalWal.holdsBack(site), null);
+            }
+            try (Connection connection =
+                    Sql.open(SourceCheck.replication(site, source.address()))) {
+                var _ = WalStream.read(connection, segment.timeline(), segment.start(), 1);
+            }
+            // The source serves the file, so the obstacle is the slot or on this side.
+            return new Diagnosis(false, false, ServerLog.lastReplicationError(site.serverLog()));
+        } catch (SQLException e) {
+            return new Diagnosis(WalStream.isGone(e), false, Sql.problem(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
-    /// Asks for a stream as a standby does. Whatever else the source objects to says nothing about
-    /// the file.
-    private static boolean isGone(Sql.Target target, Timeline timeline, Lsn start)
-            throws InterruptedException {
-        try (Connection connection = Sql.open(target)) {
-            CopyDual stream =
-                    connection
-                            .unwrap(PGConnection.class)
-                            .getCopyAPI()
-                            .copyDual(
-                                    "START_REPLICATION PHYSICAL %s TIMELINE %s"
-                                            .formatted(start, timeline));
-            long end = System.nanoTime() + ANSWER.toNanos();
-            while (stream.readFromCopy(false) == null && System.nanoTime() - end < 0) {
-                Thread.sleep(POLL);
-            }
-            // It sends, or has nothing to send yet; either way it would go on for ever.
-            connection.abort(Runnable::run);
-            return false;
-        } catch (SQLException e) {
-            return UNDEFINED_FILE.equals(e.getSQLState());
+            return new Diagnosis(false, false, null);
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +27,12 @@ class DataReplacementTest {
                         "data_dir", folder.resolve("volume/data").toString(),
                         "pgpass", folder.resolve("pgpass").toString(),
                         "bin_dir", folder.resolve("no-programs").toString());
-        return new Site(
+        return TestServer.site(
                 PostgresSettings.of(
                         "test",
                         MemberName.of("one"),
                         ConfigDocument.of(section),
-                        ConfigDocument.EMPTY),
-                new CommandRunner());
+                        ConfigDocument.EMPTY));
     }
 
     private Path file(String name) throws IOException {

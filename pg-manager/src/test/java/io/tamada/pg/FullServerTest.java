@@ -2,15 +2,15 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
-import io.tamada.pg.process.CommandRunner;
+import io.tamada.ha.port.PostgresTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,71 +29,50 @@ class FullServerTest extends ServerFixture {
     }
 
     @Test
-    void aServerWhoseConnectionsAreAllTakenIsNotHung() throws Exception {
+    void aNewAgentMonitorsAndReconfiguresWithoutAFreeConnection() throws Exception {
         TestServer one = narrowServer("one");
         one.bootstrap();
+        one.section.put("parameters", parameters(Map.of("work_mem", "7MB", "max_connections", 25)));
         List<Connection> clients = allConnections(one);
 
-        for (int i = 0; i < 2; i++) {
-            LocalPostgres.Unresponsive full = (LocalPostgres.Unresponsive) one.look();
-            assertThat(full.problem()).contains("too many clients");
-            assertThat(full.wasPrimary()).isTrue();
-            assertThat(full.elapsed()).isZero();
-        }
+        assertThat(one.primary().server().senders()).isEmpty();
+        one.configure(Map.of("synchronous_mode", true));
+        assertThat(one.apply(new PostgresOrder.SetSynchronousStandbys("two")))
+                .isEqualTo(OrderResult.DONE);
 
-        for (Connection client : clients) {
-            client.close();
-        }
-        one.await("a free connection", s -> s instanceof LocalPostgres.Primary);
+        assertThat(Sql.one(clients.getFirst(), "SHOW work_mem")).isEqualTo("7MB");
+        assertThat(one.primary().synchronousStandbyNames()).isEqualTo("two");
+        one.awaitConnections(Cause.NO_FREE_CONNECTION);
+
+        clients.forEach(Sql::closeQuietly);
+        one.awaitConnections(null);
+        one.primary();
+        TestServer.awaitTrue(
+                "the WAL sender to be free",
+                () -> one.sql("SELECT count(*) FROM pg_stat_replication").equals("0"));
     }
 
     @Test
-    void aConfigurationThatWasWrittenInVainIsReadLater() throws Exception {
-        TestServer one = narrowServer("one");
-        one.bootstrap();
-        Map<String, Object> parameters = new LinkedHashMap<>();
-        parameters.put("unix_socket_directories", folder.toString());
-        one.section.put("parameters", parameters);
-        PostgresOrder order = new PostgresOrder.Configure(ClusterSettings.DEFAULT);
-        for (String memory : List.of("7MB", "9MB")) {
-            parameters.put("work_mem", memory);
-            List<Connection> clients = allConnections(one);
-            assertThat(one.apply(order)).isInstanceOf(OrderResult.Failed.class);
-            for (Connection client : clients) {
-                client.close();
-            }
-            if (memory.equals("9MB")) {
-                one.restartAgent();
-            }
-            one.await("a free connection", s -> s instanceof LocalPostgres.Primary);
-
-            assertThat(one.apply(order)).isEqualTo(OrderResult.DONE);
-
-            assertThat(one.sql("SHOW work_mem")).isEqualTo(memory);
-        }
-    }
-
-    /// As after a promotion, when clients take every connection.
-    @Test
-    void whatTheServerCouldNotTakeComesWhenItCan() throws Exception {
+    void aStandbyFollowsAndIsPromotedWithoutAFreeConnection() {
         TestServer one = narrowServer("one");
         TestServer two = narrowServer("two");
         one.bootstrap(two);
-        List<Connection> clients = allConnections(two);
-        two.apply(new PostgresOrder.ProveSlots(one.upstream(), "two"));
-        for (Connection client : clients) {
-            client.close();
-        }
+        List<Connection> clients = new ArrayList<>();
+        fill(clients, two.site());
 
-        two.await("a free connection", s -> s instanceof LocalPostgres.Standby);
+        assertThat(two.apply(new PostgresOrder.Follow(Upstream.none(), false)))
+                .isEqualTo(OrderResult.DONE);
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        two.apply(new PostgresOrder.StartCheckpoint());
 
-        TestServer.awaitTrue("feedback", () -> two.sql("SHOW hot_standby_feedback").equals("on"));
+        two.await("the checkpoint", s -> s instanceof LocalPostgres.Primary p && p.checkpointed());
+        clients.forEach(Sql::closeQuietly);
     }
 
     /// Takes all connections that there are, from a new agent with the settings of now.
     private static List<Connection> allConnections(TestServer server) {
         server.restartAgent();
-        Site site = new Site(server.settings(), new CommandRunner());
+        Site site = server.site();
         List<Connection> clients = new ArrayList<>();
         // The session of the agent before may still be ending.
         TestServer.awaitTrue(

@@ -6,7 +6,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,8 +78,7 @@ class KeptDataTest extends ServerFixture {
         TestServer restored = server("two");
         primary.bootstrap();
         restored.succeed(new PostgresTask.Clone(primary.upstream(), false));
-        new Site(restored.settings(), new CommandRunner())
-                .intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
+        restored.site().intents.write(Intent.of(Intent.Kind.CLONE, "15", Map.of()));
 
         assertThat(restored.run(new PostgresTask.Initialize()))
                 .isInstanceOf(TaskResult.Failed.class);

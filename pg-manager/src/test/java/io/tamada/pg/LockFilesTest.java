@@ -3,7 +3,6 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,8 +89,7 @@ class LockFilesTest extends ServerFixture {
 
     @Test
     void aServerInSingleUserModeKeepsItsLockAlsoBeforeItIsFilled() throws Exception {
-        String postgres =
-                new Site(server.settings(), new CommandRunner()).binaries.path("postgres");
+        String postgres = server.site().binaries.path("postgres");
         Process single =
                 new ProcessBuilder(postgres, "--single", "-D", server.data().toString(), "postgres")
                         .start();

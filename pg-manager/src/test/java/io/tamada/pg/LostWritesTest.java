@@ -7,7 +7,6 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -65,9 +64,8 @@ class LostWritesTest {
                             false,
                             null,
                             PostgresTask.Stop.Reason.SHUTDOWN));
-            Site site = new Site(one.settings(), new CommandRunner());
-            ServerAddress source =
-                    new Site(two.settings(), new CommandRunner()).localAddress(false);
+            Site site = one.site();
+            ServerAddress source = two.site().localAddress(false);
 
             assertThat(sentence(site, source))
                     .startsWith("1 committed transactions did not survive");

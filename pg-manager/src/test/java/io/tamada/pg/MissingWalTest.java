@@ -12,7 +12,6 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -143,16 +142,16 @@ class MissingWalTest {
         String delayed =
                 "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'";
         TestServer.awaitTrue("the delay", () -> standby.sql(delayed).equals("1"));
-        Site site = new Site(standby.settings(), new CommandRunner());
+        Site site = standby.site();
         WalSupply.Source source =
                 new WalSupply.Source(primary.upstream(), primary.settings().listen, false, end);
         String file = primary.sql("SELECT pg_walfile_name('" + end + "')");
 
-        assertThat(WalSupply.isMissing(site, source, file)).isFalse();
+        assertThat(WalSupply.examine(site, source, file).gone()).isFalse();
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
         TestServer.awaitTrue("the end of the delay", () -> standby.sql(delayed).equals("0"));
-        assertThat(WalSupply.isMissing(site, source, file)).isTrue();
+        assertThat(WalSupply.examine(site, source, file).gone()).isTrue();
     }
 }

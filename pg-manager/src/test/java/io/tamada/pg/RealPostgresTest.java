@@ -15,7 +15,6 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import java.io.IOException;
@@ -492,7 +491,7 @@ class RealPostgresTest extends ServerFixture {
         parameters.put("zero_damaged_pages", "off");
         parameters.put("deadlock_timeout", "2min");
         one.section.put("parameters", parameters);
-        Site site = new Site(one.settings(), new CommandRunner());
+        Site site = one.site();
         Parameters wanted =
                 Parameters.of(
                         site.settings,

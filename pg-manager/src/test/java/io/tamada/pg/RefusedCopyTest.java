@@ -9,7 +9,6 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -99,7 +98,7 @@ class RefusedCopyTest {
         source.configure(Map.of());
         source.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
         replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
-        Site site = new Site(source.settings(), new CommandRunner());
+        Site site = source.site();
         Sql.Target target =
                 site.target(site.localAddress(false), site.settings.replication, "postgres")
                         .replicating(Sql.Replication.PHYSICAL);

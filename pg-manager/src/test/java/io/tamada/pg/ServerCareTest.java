@@ -16,7 +16,6 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import java.io.IOException;
@@ -207,7 +206,7 @@ class ServerCareTest extends ServerFixture {
     void aBaseBackupDoesNotTakePartUnderTheMembersName() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
-        Site site = new Site(one.settings(), new CommandRunner());
+        Site site = one.site();
         try (ToolLogin login =
                 ToolLogin.to(
                         site, site.localAddress(false), one.settings().replication, "postgres")) {
@@ -296,8 +295,7 @@ class ServerCareTest extends ServerFixture {
         TestServer one = server("one", Map.of("use_unix_socket", true));
         one.bootstrap();
         assertThat(one.look()).isInstanceOf(LocalPostgres.Primary.class);
-        assertThat(new Site(one.settings(), new CommandRunner()).local().address().host())
-                .isEqualTo(folder.toString());
+        assertThat(one.site().local().address().host()).isEqualTo(folder.toString());
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
@@ -18,6 +20,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.OsProcess;
 import io.tamada.testkit.FreePorts;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +123,25 @@ final class TestServer implements AutoCloseable {
                 "test", name, ConfigDocument.of(section), ConfigDocument.of(bootstrapSection));
     }
 
+    /// Its parts apart from the manager's, with a session of their own.
+    Site site() {
+        return site(settings());
+    }
+
+    static Site site(PostgresSettings settings) {
+        Site unconnected =
+                new Site(
+                        settings,
+                        new CommandRunner(),
+                        new KeptSession(_ -> {
+                            throw new SQLException("not used");
+                        }));
+        return new Site(
+                settings,
+                unconnected.runner,
+                new KeptSession(kind -> Sql.open(unconnected.local().replicating(kind))));
+    }
+
     /// A new manager over the same data, as after a restart of the agent.
     void restartAgent() {
         manager.close();
@@ -201,6 +224,21 @@ final class TestServer implements AutoCloseable {
             seen = look();
         }
         return seen;
+    }
+
+    /// Looks until new connections fail for this cause; null for until they succeed.
+    void awaitConnections(@Nullable Cause cause) {
+        await(
+                "connections to be " + cause,
+                _ -> {
+                    ServerHealth.ConnectionFailure failure = manager.health().connections();
+                    return cause == (failure == null ? null : failure.cause());
+                });
+    }
+
+    /// The one process that this query returns the ID of.
+    OsProcess process(String query) {
+        return Objects.requireNonNull(OsProcess.of(Long.parseLong(sql(query))));
     }
 
     static void awaitTrue(String what, BooleanSupplier condition) {
@@ -288,7 +326,7 @@ final class TestServer implements AutoCloseable {
     }
 
     Connection connect(Credentials as) throws SQLException {
-        Site site = new Site(settings(), new CommandRunner());
+        Site site = site();
         return Sql.open(site.target(site.localAddress(false), as, "postgres").patient(PATIENCE));
     }
 

@@ -7,6 +7,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import java.time.Duration;
 import java.util.List;
@@ -204,6 +205,11 @@ final class MetricsText {
                 "tamada_alarm",
                 "1 while this member needs a person's help; GET /patroni says for what.",
                 status.alarm() != null);
+        String alarm = status.alarm();
+        gauge(
+                "tamada_standby_without_wal",
+                "1 while this standby should receive WAL and does not.",
+                alarm != null && alarm.contains(MemberStatus.NO_WAL));
         counter(
                 "tamada_journal_entries_total",
                 "Entries of the journal; turns in a row that end alike are one.",

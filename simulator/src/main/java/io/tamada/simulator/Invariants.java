@@ -11,8 +11,10 @@ import io.tamada.simulator.invariant.NofailoverHonoured;
 import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
 import io.tamada.simulator.invariant.OneBootstrap;
 import io.tamada.simulator.invariant.OneWritablePrimary;
+import io.tamada.simulator.invariant.ServingPrimaryStays;
 import io.tamada.simulator.invariant.SwitchoverLosesNothing;
 import io.tamada.simulator.invariant.TimelineGrows;
+import io.tamada.simulator.invariant.WaitsEnd;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
 import java.util.List;
@@ -34,6 +36,8 @@ final class Invariants {
                         new BeliefsAreChecked(judgement),
                         new NoConfirmedCommitLost(judgement),
                         new OneBootstrap(judgement),
+                        new ServingPrimaryStays(judgement, faults::isQuiet),
+                        new WaitsEnd(judgement),
                         new NofailoverHonoured(judgement, setup::tagsOf),
                         new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
                 .forEach(world::observe);

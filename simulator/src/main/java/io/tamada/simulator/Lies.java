@@ -266,6 +266,7 @@ final class Lies {
                 o.storage(),
                 o.missingWal(),
                 o.data(),
+                o.health(),
                 ping,
                 o.leaving(),
                 evidence,

@@ -78,6 +78,7 @@ final class Mutants {
         all.addAll(whatToDoWithData());
         all.addAll(PortMutants.all());
         all.addAll(TrustingMutants.all());
+        all.addAll(WaitingMutants.all());
         return List.copyOf(all);
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// that it is about. `a` is the first primary.
 class CheckedBeliefsTest {
 
-    private static final Map<String, Object> ASYNC = Map.of();
+    private static final Map<String, Object> ASYNC = Map.of("maximum_lag_on_failover", "1GB");
     private static final Map<String, Object> SYNC = Map.of("synchronous_mode", true);
     private static final Duration CYCLES = Duration.ofSeconds(25);
 
@@ -229,9 +229,13 @@ class CheckedBeliefsTest {
         check(
                 ASYNC,
                 s -> {
+                    s.writeEvery(Duration.ofMillis(5));
+                    s.pass(Duration.ofSeconds(1));
                     s.happens(new Fault.Switchover("b"));
                     s.awaitDecision("a", Rule.HAND_OVER);
                     s.happens(new Fault.StopStreaming("b"));
+                    s.pass(Duration.ofSeconds(2));
+                    s.writeEvery(Duration.ofSeconds(1));
                     s.passTtls(2);
                 },
                 Mutants.named("switchover-unchecked"),
@@ -241,7 +245,13 @@ class CheckedBeliefsTest {
     @Test
     void aStandbyThatCommitsDidNotWaitForIsNotPromoted() {
         check(
-                Map.of("synchronous_mode", true, "synchronous_mode_strict", true),
+                Map.of(
+                        "synchronous_mode",
+                        true,
+                        "synchronous_mode_strict",
+                        true,
+                        "maximum_lag_on_failover",
+                        "1GB"),
                 s -> {
                     s.happens(new Fault.StopStreaming("b"));
                     s.pass(CYCLES);
@@ -279,6 +289,57 @@ class CheckedBeliefsTest {
 
             assertThat(s.recovers()).isTrue();
             assertThat(s.broken()).isEmpty();
+        }
+    }
+
+    /// The rule fires, and the engine does nothing.
+    private static Variant skipping(Rule rule) {
+        return TrustingMutants.replacing(
+                "skips-" + rule.label(),
+                "it does nothing",
+                rule,
+                (_, _) -> new Decision.Guard(rule, true));
+    }
+
+    private static Scenario unborn(Variant variant, Map<String, String> keys) {
+        return Scenario.unborn(
+                variant, Scenario.setup(List.of("a", "b"), ASYNC, Map.of(), false), keys);
+    }
+
+    @Test
+    void theHistoryOfAnEarlierClusterDoesNotBarTheNewOneFromLeading() {
+        for (Variant variant : List.of(Variant.PRODUCTION, skipping(Rule.DELETE_LEFTOVER_KEY))) {
+            Scenario s = unborn(variant, Map.of("history", "[[1, 100, \"x\"], [2, 200, \"x\"]]"));
+            s.startAgent("a");
+            s.await("the new cluster", () -> s.leaseHolder() != null);
+            s.happensFor(Duration.ofMinutes(1), new Fault.PowerOff("a"));
+            s.passTtls(3);
+
+            assertThat(s.recovers())
+                    .as(variant.name())
+                    .isEqualTo(variant.equals(Variant.PRODUCTION));
+        }
+    }
+
+    @Test
+    void theServerOfAnInterruptedBootstrapIsStoppedAndReplaced() {
+        for (Variant variant :
+                List.of(
+                        Variant.PRODUCTION,
+                        PolicyMutant.holding(
+                                "bootstrap-left-running",
+                                "its server is not stopped",
+                                (_, d) -> d.rule() == Rule.STOP_INTERRUPTED_BOOTSTRAP))) {
+            Scenario s = unborn(variant, Map.of());
+            s.startAgent("a");
+            s.awaitDecision("a", Rule.POST_BOOTSTRAP);
+            s.happens(new Fault.KillAgent("a"));
+            s.startAgent("b");
+            s.await("the bootstrap of b", () -> "b".equals(s.leaseHolder()));
+
+            assertThat(s.recovers() && s.postgres("a").isStreaming())
+                    .as(variant.name())
+                    .isEqualTo(variant.equals(Variant.PRODUCTION));
         }
     }
 }

@@ -50,13 +50,15 @@ final class Scenario {
     private final FaultInjector faults;
     private final Liveness liveness;
     private final DecisionLog decisions;
+    private final Agents agents;
 
     /// A cluster of three that has run for a while. The seed decides which member is the primary.
     Scenario(long seed, Variant variant, Map<String, Object> settings) {
-        this(seed, variant, setup(List.of("a", "b", "c"), settings, Map.of(), true), false);
+        this(seed, variant, setup(List.of("a", "b", "c"), settings, Map.of(), true));
+        start(false);
     }
 
-    private Scenario(long seed, Variant variant, ClusterSetup setup, boolean startInOrder) {
+    private Scenario(long seed, Variant variant, ClusterSetup setup) {
         assertThat(ENGINE_LOG.getLevel()).isEqualTo(Level.OFF);
         scheduler = new BatonScheduler(seed);
         world = new World(scheduler, true, Story.untold());
@@ -64,14 +66,17 @@ final class Scenario {
         clients = new Clients(world, SECOND / 2);
         decisions = new DecisionLog(variant);
         setup.members().forEach(world::addMachine);
-        Agents agents = new Agents(world, setup, decisions);
+        agents = new Agents(world, setup, decisions);
         Operators operators = new Operators(world, judgement);
         faults = new FaultInjector(world, agents, operators);
         liveness = new Liveness(world, clients, judgement, operators, setup);
         Invariants.watch(world, judgement, faults, setup);
-        if (startInOrder) {
-            for (String member : setup.members()) {
-                agents.start(machine(member));
+    }
+
+    private void start(boolean inOrder) {
+        if (inOrder) {
+            for (String member : members()) {
+                startAgent(member);
                 PostgresServer server = postgres(member);
                 await(member + " to join", () -> server.isWritable() || server.isStreaming());
             }
@@ -84,7 +89,21 @@ final class Scenario {
     /// A cluster that has run for a while, with its first member as the primary. The members have
     /// joined in order, so each may replicate from an earlier one.
     static Scenario of(Variant variant, ClusterSetup setup) {
-        return new Scenario(1, variant, setup, true);
+        Scenario scenario = new Scenario(1, variant, setup);
+        scenario.start(true);
+        return scenario;
+    }
+
+    /// Empty machines whose agents have not been started, and a DCS with these keys.
+    static Scenario unborn(Variant variant, ClusterSetup setup, Map<String, String> keys) {
+        Scenario scenario = new Scenario(1, variant, setup);
+        keys.forEach(scenario.world.store()::force);
+        scenario.clients.start();
+        return scenario;
+    }
+
+    void startAgent(String member) {
+        agents.start(machine(member));
     }
 
     /// Members with a lease guard and `use_pg_rewind`.
@@ -126,6 +145,14 @@ final class Scenario {
     void ends(Fault... all) {
         // Faults don't nest: the end of a second occurrence ends the first as well.
         happensFor(Duration.ZERO, all);
+    }
+
+    void writeEvery(Duration pause) {
+        clients.pauseBetweenWrites(pause.toNanos());
+    }
+
+    void stopClients() {
+        clients.stop();
     }
 
     void heal() {
@@ -263,6 +290,16 @@ final class Scenario {
         AgentProcess agent = Objects.requireNonNull(world.machine(primary())).agent();
         HaNode node = agent == null ? null : agent.node();
         return node != null && node.status().isLeaderAt(scheduler.nowNanos());
+    }
+
+    /// The member's alarm; empty when it has none.
+    String alarm(String member) {
+        HaNode node = Objects.requireNonNull(machine(member).agent()).node();
+        return Objects.toString(Objects.requireNonNull(node).status().alarm(), "");
+    }
+
+    long seconds() {
+        return scheduler.nowNanos() / SECOND;
     }
 
     /// The promises that were broken.

@@ -30,7 +30,7 @@ public final class TcpProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1000;
 
     private final ServerSocket listener;
-    private final InetSocketAddress server;
+    private volatile InetSocketAddress server;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -43,6 +43,11 @@ public final class TcpProxy implements AutoCloseable {
         server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("proxy").start(this::accept);
+    }
+
+    /// Sends new connections to another port, as an address does that follows the primary.
+    public void forwardTo(int port) {
+        server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     /// Where clients connect to.

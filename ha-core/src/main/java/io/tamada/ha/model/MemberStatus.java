@@ -68,6 +68,9 @@ public record MemberStatus(
     /// How the alarm of a demoted cluster begins whose last WAL is not in the archive.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
+    /// What the alarm of a standby contains that should receive WAL and does not.
+    public static final String NO_WAL = "the standby receives no WAL";
+
     /// How far the member's long task is, a copy of the data for instance; null when none runs, or
     /// the member doesn't tell.
     public @Nullable String progress() {

@@ -12,6 +12,8 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -40,6 +42,11 @@ final class Deliberation {
 
     MemberName me() {
         return seen.me().name();
+    }
+
+    /// The tags in force.
+    Tags tags() {
+        return memory.stream.inForce(seen.me().tags());
     }
 
     boolean paused() {
@@ -191,6 +198,13 @@ final class Deliberation {
             return requested;
         }
         return configured.isZero() ? Duration.ofMinutes(5) : configured;
+    }
+
+    /// How long a start or other long work has made no progress. Where that is not measured, all
+    /// the time that it has taken counts.
+    Duration stalled(Duration elapsed) {
+        ServerHealth.Progress progress = seen.health().progress();
+        return progress == null ? elapsed : progress.stalled();
     }
 
     static Duration shorter(Duration a, Duration b) {

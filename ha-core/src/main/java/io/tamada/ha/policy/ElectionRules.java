@@ -13,6 +13,7 @@ import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PostgresOrder;
@@ -46,7 +47,12 @@ final class ElectionRules {
             d.memory.backoffSinceNanos = d.seen.now();
         }
         return switch (d.seen.postgres()) {
-            case LocalPostgres.Primary p -> primary(d, s.view(), p);
+            case LocalPostgres.Primary _ -> primary(d, s.view());
+            case LocalPostgres.Unresponsive u
+                    when u.wasPrimary()
+                            && u.control() != null
+                            && ConnectionRules.mayBeServing(d.seen) ->
+                    primary(d, s.view());
             case LocalPostgres.Standby standby -> standby(d, s.view(), standby);
             case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
                     notReady(d);
@@ -66,14 +72,15 @@ final class ElectionRules {
 
     // ---- a running primary
 
-    private static Decision primary(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
-        int timeline = p.server().timeline() == null ? 0 : p.server().timeline().value();
+    private static Decision primary(Deliberation d, ClusterView view) {
+        Timeline known = d.seen.postgres().timeline();
+        int timeline = known == null ? 0 : known.value();
         if (!d.paused() && timeline < view.timeline()) {
             d.memory.rewind = new RewindState.Check();
             return d.said(new Decision.Fence(Rule.FENCE_OLD_TIMELINE), timeline, view.timeline());
         }
         SystemId cluster = view.systemId();
-        boolean foreign = cluster != null && !cluster.equals(p.server().systemId());
+        boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
         Outcome tried = d.outcome(Rule.RETAKE_LEASE);
         Decision lease =
                 tried == null && !foreign ? Votes.forLease(d, view, Rule.RETAKE_LEASE) : null;
@@ -157,6 +164,9 @@ final class ElectionRules {
         }
         if (!d.seen.watchdogHealthy()) {
             return d.hold(Rule.NO_RACE_WITHOUT_WATCHDOG);
+        }
+        if (ConnectionRules.refusesClients(d.seen)) {
+            return d.holdFor(SOON, Rule.NO_RACE_WHILE_HUNG);
         }
         StorageFault storage = StorageRules.fault(d);
         if (storage != null) {

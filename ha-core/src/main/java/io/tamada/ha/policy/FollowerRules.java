@@ -69,6 +69,7 @@ final class FollowerRules {
         d.memory.generation = null;
         d.memory.steppingDown = null;
         d.memory.wonRequest = null;
+        StarvedStandby.repair(d, s.view(), s.leader());
         Upstream wanted = d.upstream(s.view(), s.leader());
         if (d.paused() && wanted.isNone()) {
             return null;
@@ -124,7 +125,7 @@ final class FollowerRules {
                 && d.outcome(Rule.FOLLOW) == null;
     }
 
-    private static @Nullable Decision repoint(Deliberation d, Upstream wanted) {
+    static @Nullable Decision repoint(Deliberation d, Upstream wanted) {
         Object name =
                 wanted instanceof Upstream.Member(MemberName n, _)
                         ? n

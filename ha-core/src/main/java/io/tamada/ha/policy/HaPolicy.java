@@ -35,10 +35,16 @@ public final class HaPolicy {
     public Step decide(Observation seen) {
         Deliberation d = new Deliberation(seen);
         Recollection.update(d);
-        Decision decision = decide(d);
+        Situation situation = Situation.of(seen);
+        Decision decision = decide(d, situation);
         if (!(decision instanceof Decision.Hold hold)) {
             return d.step(decision);
         }
+        Decision routine = RoutineWork.during(d, situation, hold);
+        if (routine != null) {
+            return d.step(routine);
+        }
+        Waits.holds(d, hold.rule());
         String lacking = Alarm.ofMissingWal(seen, d.memory.clonedForWalNanos);
         if (lacking != null) {
             d.because("ALARM: " + lacking);
@@ -46,13 +52,13 @@ public final class HaPolicy {
         return d.step(shortened(d, hold));
     }
 
-    private Decision decide(Deliberation d) {
+    private Decision decide(Deliberation d, Situation situation) {
         Decision duplicate = DuplicateName.decide(d);
         if (duplicate != null) {
             return duplicate;
         }
 
-        return switch (Situation.of(d.seen)) {
+        return switch (situation) {
             case Situation.Leaving s -> leaving.decide(d, s);
             case Situation.StoreSilent s -> outage.decide(d, s);
             case Situation.Busy s ->
@@ -79,6 +85,8 @@ public final class HaPolicy {
                             () -> lease.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
                             () -> LeaseVerification.decide(d, s.view()),
+                            () -> ConnectionRules.decide(d, s.view()),
+                            () -> Waits.completeShutdown(d),
                             () -> leader.decide(d, s),
                             () -> requests.decide(d, s.view()),
                             () -> leader.routine(d, s));
@@ -88,6 +96,8 @@ public final class HaPolicy {
                             () -> identity.decide(d, s.view()),
                             () -> follower.fence(d, s),
                             () -> requests.decide(d, s.view()),
+                            () -> ConnectionRules.decide(d, s.view()),
+                            () -> Waits.completeShutdown(d),
                             () -> follower.follow(d, s),
                             () -> follower.routine(d, s));
             case Situation.Leaderless s ->
@@ -95,6 +105,11 @@ public final class HaPolicy {
                             () -> lease.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
                             () -> requests.decide(d, s.view()),
+                            () -> ConnectionRules.decide(d, s.view()),
+                            () ->
+                                    d.seen.postgres().mayAcceptWrites()
+                                            ? null
+                                            : Waits.completeShutdown(d),
                             () -> election.decide(d, s));
         };
     }

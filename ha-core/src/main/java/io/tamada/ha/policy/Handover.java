@@ -32,10 +32,14 @@ final class Handover {
             return true;
         }
         MemberStatus member = view.member(name);
+        boolean says = member != null && "streaming".equals(member.replicationState());
         return d.seen.postgres() instanceof LocalPostgres.Primary p
-                && ((member != null && "streaming".equals(member.replicationState()))
+                ? says
                         || p.server().senders().stream()
-                                .anyMatch(s -> s.applicationName().equalsIgnoreCase(name.value())));
+                                .anyMatch(s -> s.applicationName().equalsIgnoreCase(name.value()))
+                : says
+                        && d.seen.postgres().mayAcceptWrites()
+                        && ConnectionRules.mayBeServing(d.seen);
     }
 
     /// The server has stopped and the lease is still held, so nobody else can have been promoted.

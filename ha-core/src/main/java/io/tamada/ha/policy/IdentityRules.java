@@ -8,18 +8,14 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.port.PostgresTask;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Does the local data belong to this cluster?
 final class IdentityRules {
 
-    private static final PostgresTask STOP =
+    static final PostgresTask STOP =
             new PostgresTask.Stop(
-                    PostgresTask.Stop.Mode.FAST,
-                    false,
-                    Duration.ofSeconds(60),
-                    PostgresTask.Stop.Reason.SHUTDOWN);
+                    PostgresTask.Stop.Mode.FAST, false, null, PostgresTask.Stop.Reason.SHUTDOWN);
 
     @Nullable Decision decide(Deliberation d, ClusterView view) {
         SystemId local = d.seen.postgres().systemId();

@@ -4,20 +4,12 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A bootstrap or a rewind did not finish. The data looks complete, but an ordinary start would
 /// replay past the recovery target or serve a mix of two timelines.
 final class InterruptedWorkRules {
-
-    private static final PostgresTask STOP =
-            new PostgresTask.Stop(
-                    PostgresTask.Stop.Mode.FAST,
-                    false,
-                    Duration.ofSeconds(60),
-                    PostgresTask.Stop.Reason.SHUTDOWN);
 
     private InterruptedWorkRules() {}
 
@@ -44,7 +36,7 @@ final class InterruptedWorkRules {
         if (!isUnfinishedBootstrap(d.seen, view) || !d.seen.postgres().isUp() || d.paused()) {
             return null;
         }
-        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, STOP);
+        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, IdentityRules.STOP);
     }
 
     private static Decision replaceHalfRewound(Deliberation d, ClusterView view) {

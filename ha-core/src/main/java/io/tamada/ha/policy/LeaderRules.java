@@ -27,6 +27,15 @@ final class LeaderRules {
     /// since one that was told to promote may still do so.
     private static final int PROMOTIONS_MAX = 3;
 
+    static final PostgresTask STOP_IMMEDIATELY =
+            new PostgresTask.Stop(
+                    PostgresTask.Stop.Mode.IMMEDIATE,
+                    false,
+                    Duration.ofSeconds(5),
+                    PostgresTask.Stop.Reason.DEMOTION);
+
+    private static final Duration LOGIN_AGAIN = Duration.ofSeconds(2);
+
     private final SwitchoverRules switchover = new SwitchoverRules();
     private final SyncRules sync = new SyncRules();
 
@@ -70,7 +79,7 @@ final class LeaderRules {
         if (!(d.outcome(Rule.GUARD) instanceof Outcome.OfGuard(boolean ok)) || ok) {
             return null;
         }
-        if (d.seen.postgres() instanceof LocalPostgres.Primary) {
+        if (d.seen.postgres().mayAcceptWrites()) {
             return stepDown(d, SteppingDown.Why.FAILED_POSTGRES, Rule.DEMOTE_WITHOUT_WATCHDOG);
         }
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
@@ -79,14 +88,7 @@ final class LeaderRules {
     static Decision stepDown(Deliberation d, SteppingDown.Why why, Rule rule, Object... details) {
         d.memory.steppingDown = new SteppingDown(why, null, d.seen.now(), null);
         d.memory.rewind = new RewindState.Check();
-        return d.begin(
-                rule,
-                new PostgresTask.Stop(
-                        PostgresTask.Stop.Mode.IMMEDIATE,
-                        false,
-                        Duration.ofSeconds(5),
-                        PostgresTask.Stop.Reason.DEMOTION),
-                details);
+        return d.begin(rule, STOP_IMMEDIATELY, details);
     }
 
     /// The cluster was told to follow another one.
@@ -133,10 +135,10 @@ final class LeaderRules {
             }
             return retry
                     ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem)
-                    : d.release(Rule.PRE_PROMOTE_FAILED, null, problem);
+                    : giveUp(d, s.view(), problem);
         }
         if (d.seen.now() < d.memory.noRaceUntilNanos) {
-            return d.release(Rule.PRE_PROMOTE_FAILED, null, "pre_promote");
+            return giveUp(d, s.view(), "pre_promote");
         }
         Duration left = d.leaseLeft();
         if (left != null && left.compareTo(LeaseMargins.promotion(d.ttl())) < 0) {
@@ -155,9 +157,18 @@ final class LeaderRules {
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(s.lease(), PROMOTE_LIMIT));
     }
 
+    /// After an earlier attempt the server may have the order to promote, so `/sync` stays as it
+    /// is.
+    private static Decision giveUp(Deliberation d, ClusterView view, String problem) {
+        Decision restore =
+                d.memory.failedPromotions == 1 ? StalledPromotion.restoreSyncKey(d, view) : null;
+        return restore != null ? restore : d.release(Rule.PRE_PROMOTE_FAILED, null, problem);
+    }
+
     /// Leads a cluster that follows another: streams from the remote source.
     private @Nullable Decision standbyLeader(
             Deliberation d, Situation.Leading s, LocalPostgres.Standby standby) {
+        StarvedStandby.repair(d, s.view(), null);
         Upstream wanted = d.upstream(s.view(), d.me());
         if (!wanted.equals(standby.upstream())) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
@@ -188,14 +199,23 @@ final class LeaderRules {
                 d.memory.startTimeout != null
                         ? d.memory.startTimeout
                         : d.seen.settings().primaryStartTimeout();
-        Duration left = limit.minus(starting.elapsed());
+        // The timeout of a restart is the operator's word; else only the time without progress
+        // counts.
+        Duration left =
+                limit.minus(
+                        d.memory.startTimeout != null
+                                ? starting.elapsed()
+                                : d.stalled(starting.elapsed()));
         if (d.paused() || left.isPositive()) {
             Decision request = switchover.decide(d, s.view(), s.view().status().optime());
             return request != null
                     ? request
                     : d.holdFor(SOON, Rule.STILL_STARTING, left.toSeconds());
         }
-        return failOver(d, s.view(), Rule.START_TOO_SLOW);
+        boolean stalled =
+                d.seen.health().progress() != null
+                        && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
+        return failOver(d, s.view(), Rule.START_TOO_SLOW, stalled && !starting.standby());
     }
 
     private Decision unresponsive(
@@ -204,23 +224,36 @@ final class LeaderRules {
         if (storage != null) {
             return storage;
         }
-        Duration start = d.seen.settings().primaryStartTimeout();
-        // With a limit of 0 a crash fails over at once; one slow answer is no crash.
-        Duration limit = start.compareTo(d.ttl()) < 0 ? d.ttl() : start;
-        if (d.paused() || u.elapsed().compareTo(limit) < 0) {
-            return d.holdFor(SOON, Rule.UNRESPONSIVE, u.problem());
+        Decision first =
+                u.wasPrimary()
+                        ? guarded(d)
+                        : d.standbyCluster()
+                                ? null
+                                : StalledPromotion.decide(d, s.view(), u.elapsed());
+        if (first == null) {
+            first = switchover.decide(d, s.view(), s.view().status().optime());
         }
-        return failOver(d, s.view(), Rule.HUNG);
+        // Every look is a login, which the server logs when it refuses it.
+        Duration pause =
+                ConnectionRules.mayNeedOtherSettings(d.seen)
+                        ? Deliberation.shorter(LOGIN_AGAIN, d.loopWait())
+                        : SOON;
+        return first != null ? first : d.holdFor(pause, Rule.UNRESPONSIVE, u.problem());
     }
 
-    private static Decision failOver(Deliberation d, ClusterView view, Rule rule) {
+    /// @param orRestart what to do when nobody can take over: restart, or go on waiting
+    static Decision failOver(Deliberation d, ClusterView view, Rule rule, boolean orRestart) {
         Lsn last = view.status().optime();
         return switch (SuccessionRules.ask(d, view, null, null, false, last, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ ->
                     stepDown(d, SteppingDown.Why.FAILED_POSTGRES, rule);
-            case SuccessionRules.Answer.No(String reason) ->
+            case SuccessionRules.Answer.No(String reason) when !orRestart ->
                     d.holdFor(SOON, Rule.NO_SUCCESSOR, reason);
+            case SuccessionRules.Answer.No(String reason) -> {
+                d.because("nobody can take over: " + reason);
+                yield ConnectionRules.restart(d);
+            }
         };
     }
 

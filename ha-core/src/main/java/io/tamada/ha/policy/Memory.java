@@ -6,6 +6,7 @@ import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import java.time.Duration;
 import java.util.Map;
@@ -64,6 +65,14 @@ import org.jspecify.annotations.Nullable;
 ///   when that is settled
 /// @param nameTakenNanos since when its member key has belonged to another data directory; null
 ///   when it does not
+/// @param waitingSinceNanos since when it has been waiting for something; null while it leads or
+///   follows
+/// @param stoppingSinceNanos since when the server has been shutting down without a task; null when
+///   it is not
+/// @param stream whether this standby receives WAL
+/// @param syncBeforeClaim the `/sync` key that this member replaced in order to promote; null once
+///   it has accepted writes
+/// @param gaveWayNanos when it last gave up a stalled promotion; null for never
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -101,7 +110,12 @@ public record Memory(
         DcsMemory dcs,
         @Nullable Long leaseTrustedNanos,
         @Nullable Long leaseDoubtedNanos,
-        @Nullable Long nameTakenNanos) {
+        @Nullable Long nameTakenNanos,
+        @Nullable Long waitingSinceNanos,
+        @Nullable Long stoppingSinceNanos,
+        StreamMemory stream,
+        @Nullable SyncState syncBeforeClaim,
+        @Nullable Long gaveWayNanos) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -123,6 +137,7 @@ public record Memory(
         // Journals of earlier releases do not have these.
         senders = Objects.requireNonNullElse(senders, SenderMemory.NONE);
         dcs = Objects.requireNonNullElse(dcs, DcsMemory.NONE);
+        stream = Objects.requireNonNullElse(stream, StreamMemory.NONE);
     }
 
     /// This memory, with PostgreSQL's configuration to be written again.
@@ -171,6 +186,11 @@ public record Memory(
         d.leaseTrustedNanos = leaseTrustedNanos;
         d.leaseDoubtedNanos = leaseDoubtedNanos;
         d.nameTakenNanos = nameTakenNanos;
+        d.waitingSinceNanos = waitingSinceNanos;
+        d.stoppingSinceNanos = stoppingSinceNanos;
+        d.stream = stream;
+        d.syncBeforeClaim = syncBeforeClaim;
+        d.gaveWayNanos = gaveWayNanos;
         return d;
     }
 
@@ -219,6 +239,16 @@ public record Memory(
 
         @Nullable Long nameTakenNanos;
 
+        @Nullable Long waitingSinceNanos;
+
+        @Nullable Long stoppingSinceNanos;
+
+        StreamMemory stream = StreamMemory.NONE;
+
+        @Nullable SyncState syncBeforeClaim;
+
+        @Nullable Long gaveWayNanos;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -257,7 +287,12 @@ public record Memory(
                     dcs,
                     leaseTrustedNanos,
                     leaseDoubtedNanos,
-                    nameTakenNanos);
+                    nameTakenNanos,
+                    waitingSinceNanos,
+                    stoppingSinceNanos,
+                    stream,
+                    syncBeforeClaim,
+                    gaveWayNanos);
         }
     }
 }

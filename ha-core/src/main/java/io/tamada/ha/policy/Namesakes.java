@@ -26,6 +26,11 @@ final class Namesakes {
 
     /// Notes what this look shows.
     static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
+        if (before.equals(SenderMemory.NONE)
+                && !(seen.postgres() instanceof LocalPostgres.Primary
+                        && seen.settings().replication().isSynchronous())) {
+            return before;
+        }
         Map<MemberName, Long> denied = new HashMap<>();
         Map<MemberName, Long> duplicate = new HashMap<>();
         for (MemberName name : names(view)) {

@@ -8,6 +8,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param missingWal what a standby needs next and its source hasn't got; null when nothing is
 ///   known to be missing
 /// @param data what else is known about the data directory
+/// @param health what else is known about the server
 /// @param ping a primary that goes on without the store, as it last told us; null when none did
 /// @param leaving the agent was asked to end
 /// @param evidence what was asked for and done in this turn
@@ -53,6 +55,7 @@ public record Observation(
         @Nullable StorageFault storage,
         @Nullable MissingWal missingWal,
         DataFacts data,
+        ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
         Evidence evidence,
@@ -62,11 +65,12 @@ public record Observation(
 
     public Observation {
         requests = List.copyOf(requests);
-        // Journals of earlier releases do not have it.
+        // Journals of earlier releases do not have these.
         data = Objects.requireNonNullElse(data, DataFacts.NONE);
+        health = Objects.requireNonNullElse(health, ServerHealth.UNKNOWN);
     }
 
-    /// Without [DataFacts].
+    /// Without [DataFacts] and [ServerHealth].
     public Observation(
             MemberSettings me,
             ClusterSettings settings,
@@ -102,6 +106,7 @@ public record Observation(
                 storage,
                 missingWal,
                 DataFacts.NONE,
+                ServerHealth.UNKNOWN,
                 ping,
                 leaving,
                 evidence,

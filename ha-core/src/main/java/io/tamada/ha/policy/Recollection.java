@@ -33,6 +33,13 @@ final class Recollection {
             failsafeList(d, view);
             d.memory.senders = Namesakes.remembered(d.seen, view, d.memory.senders);
         }
+        Waits.remember(d);
+        if (d.seen.lease() == null
+                || d.seen.postgres() instanceof LocalPostgres.Primary
+                || d.seen.task()
+                        instanceof TaskView.Ended(PostgresTask.Promote _, TaskResult.Succeeded _)) {
+            d.memory.syncBeforeClaim = null;
+        }
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {
             ended(d, task, result);
         }
@@ -69,6 +76,7 @@ final class Recollection {
         if (m.firstTurnNanos == null) {
             m.firstTurnNanos = d.seen.now();
         }
+        StarvedStandby.remember(d);
         m.previousPosition = m.lastPosition;
         switch (d.seen.postgres()) {
             case LocalPostgres.Standby s -> {

@@ -70,6 +70,18 @@ final class RecoveryRules {
     /// @return null when that story is over
     private static @Nullable Decision steppingDown(
             Deliberation d, Situation.Down s, SteppingDown down) {
+        if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
+            if (StalledPromotion.hasEndedRecovery(s.postgres())) {
+                d.memory.steppingDown = null;
+                d.memory.syncBeforeClaim = null;
+                d.memory.noRaceUntilNanos = 0;
+                return null;
+            }
+            Decision restore = StalledPromotion.restoreSyncKey(d, s.view());
+            if (restore != null) {
+                return restore;
+            }
+        }
         Decision unverified = Handover.verify(d, s.view(), down);
         if (unverified != null) {
             return unverified;
@@ -108,7 +120,12 @@ final class RecoveryRules {
             return d.release(Rule.RELEASE_CANNOT_START, d.published());
         }
         d.memory.startFailedNanos = d.seen.now();
-        return d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(s.postgres().lastFailure()));
+        return d.holdFor(
+                RETRY,
+                Rule.START_FAILED,
+                d.seen.task() instanceof TaskView.Ended(_, TaskResult.Failed(String problem, _))
+                        ? problem
+                        : String.valueOf(s.postgres().lastFailure()));
     }
 
     /// Whatever wakes us, a start that failed is not repeated at once; and where a rewind has left

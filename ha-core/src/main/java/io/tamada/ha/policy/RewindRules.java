@@ -7,6 +7,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,11 @@ final class RewindRules {
             return twoBranchesOfOneNumber(d, source, reason);
         }
         if (Alarm.canRewind(d.seen)) {
+            if (d.seen.task()
+                    instanceof
+                    TaskView.Ended(PostgresTask.Rewind _, TaskResult.Failed(String problem, _))) {
+                return d.hold(Rule.REWIND_FAILED, problem);
+            }
             if (source instanceof Upstream.Member(MemberName name, _)
                     && !hasCheckpointed(view.member(name))) {
                 return d.holdFor(SOON, Rule.WAIT_FOR_LEADER_CHECKPOINT, name);

@@ -135,6 +135,7 @@ public enum Rule {
     WAIT_FOR_LEADER_CHECKPOINT(
             Topic.DIVERGENCE, "waiting for the checkpoint of %s before pg_rewind"),
     REWIND(Topic.DIVERGENCE, "running pg_rewind: %s"),
+    REWIND_FAILED(Topic.DIVERGENCE, "pg_rewind failed and is tried again: %s"),
     HALF_REWOUND(
             Topic.DIVERGENCE,
             "not starting PostgreSQL: pg_rewind was interrupted and left the data inconsistent"),
@@ -164,6 +165,7 @@ public enum Rule {
     NO_RACE_WITHOUT_WATCHDOG(
             Topic.NOBODY_LEADS, "not racing: a watchdog is required and can't be had"),
     NO_RACE_WITHOUT_STORAGE(Topic.NOBODY_LEADS, "not racing: %s"),
+    NO_RACE_WHILE_HUNG(Topic.NOBODY_LEADS, "not racing: PostgreSQL accepts no new connections"),
     NOT_IN_FAILSAFE(
             Topic.NOBODY_LEADS, "not racing: this member is not in the list of failsafe members"),
     PROMISE_MAY_RUN(
@@ -215,6 +217,9 @@ public enum Rule {
     CANNOT_PROMOTE(
             Topic.LEADING,
             "promotion failed %s times: stopping PostgreSQL so that another can lead: %s"),
+    PROMOTION_STALLED(
+            Topic.LEADING,
+            "the promotion makes no progress: stopping PostgreSQL so that the next candidate can lead"),
     PRE_PROMOTE_FAILED(Topic.LEADING, "promotion cancelled, releasing the leader key: %s"),
     RELEASE_NOT_PRIMARY_IN_PAUSE(
             Topic.LEADING, "removed leader lock because postgres is not running as primary"),
@@ -264,6 +269,9 @@ public enum Rule {
     SYNC_NAMES_NOT_SET(
             Topic.SYNCHRONOUS_REPLICATION,
             "promotion cancelled, releasing the leader key: synchronous_standby_names can't be set: %s"),
+    SYNC_KEY_RESTORED(
+            Topic.SYNCHRONOUS_REPLICATION,
+            "restoring the synchronous standbys from before the cancelled promotion"),
     SYNC_KEY_CHANGED(
             Topic.SYNCHRONOUS_REPLICATION,
             "postponing promotion because synchronous replication state was updated by somebody else"),
@@ -290,6 +298,12 @@ public enum Rule {
 
     // ---- Every member
     CONFIGURE(Topic.EVERY_MEMBER, "applying the dynamic configuration"),
+    RESTART_HUNG(
+            Topic.EVERY_MEMBER,
+            "restarting PostgreSQL: it accepts no connections and makes no progress"),
+    COMPLETE_SHUTDOWN(
+            Topic.EVERY_MEMBER,
+            "somebody else has begun a shutdown that does not end: switching to a fast shutdown"),
     SYNC_SLOTS(Topic.EVERY_MEMBER, "bringing replication slots in line"),
 
     // ---- A long task runs
@@ -301,7 +315,11 @@ public enum Rule {
     RELEASE_EARLY(
             Topic.A_LONG_TASK_RUNS,
             "a standby has the shutdown checkpoint: releasing the leader key"),
-    CRASH_RECOVERY_TOO_SLOW(Topic.A_LONG_TASK_RUNS, "crash recovery takes too long: cancelling it"),
+    CRASH_RECOVERY_TOO_SLOW(
+            Topic.A_LONG_TASK_RUNS, "crash recovery makes no progress: cancelling it"),
+    COPY_STALLED(
+            Topic.A_LONG_TASK_RUNS,
+            "the copy makes no progress and its source %s has left the cluster: cancelling it"),
     LOST_LEASE_BEFORE_PROMOTE(Topic.A_LONG_TASK_RUNS, "lost leader before promote"),
     FENCE_DURING_TASK(Topic.A_LONG_TASK_RUNS, "lost leader lock during %s: stopping PostgreSQL"),
     BUSY_WITH_ANOTHER(Topic.A_LONG_TASK_RUNS, "refusing a request while another task runs"),

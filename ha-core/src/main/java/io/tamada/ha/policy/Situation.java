@@ -88,7 +88,8 @@ public sealed interface Situation {
     private static Situation promised(Observation seen, ClusterView view) {
         FailsafePromise promise = seen.ping();
         if (promise != null && promise.untilNanos() - seen.now() > 0) {
-            return new Following(view, promise.ping().name());
+            return new Following(
+                    FailsafeView.withRequest(view, promise.ping()), promise.ping().name());
         }
         return new Leaderless(view);
     }

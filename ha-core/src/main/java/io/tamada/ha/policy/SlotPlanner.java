@@ -157,7 +157,7 @@ final class SlotPlanner {
             return false;
         }
         Set<MemberName> visited = new HashSet<>();
-        MemberName from = Upstreams.preferred(view, d.me(), d.seen.me().tags());
+        MemberName from = Upstreams.preferred(view, d.me(), d.tags());
         while (from != null) {
             MemberStatus member = view.member(from);
             if (member == null) {

@@ -44,6 +44,8 @@ public record SteppingDown(
         /// An operator has accepted a loss.
         FAILOVER,
         FAILED_POSTGRES,
+        /// The server was stopped before it ended recovery.
+        STALLED_PROMOTION,
         STORE_SILENT,
         LEASE_LOST,
         DEMOTE_CLUSTER,

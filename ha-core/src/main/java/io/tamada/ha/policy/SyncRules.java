@@ -236,11 +236,7 @@ final class SyncRules {
             return namesBeforePromotion(d, ownNames(d));
         }
         SyncState key = view.sync().value();
-        Set<MemberName> others = new TreeSet<>(key.standbys());
-        if (key.leader() != null) {
-            others.add(key.leader());
-        }
-        others.removeIf(d.me()::sameStandby);
+        Set<MemberName> others = others(d.me(), key);
         if (mode.isQuorum() && knowsQuorums(d.seen.postgres())) {
             // The key names the new leader before its first commit. Else the former one could come
             // back alone, and take itself for the last that led.
@@ -261,10 +257,24 @@ final class SyncRules {
         return namesBeforePromotion(d, SyncNames.format(false, number, heirs));
     }
 
+    /// Everybody else whom the key names.
+    static Set<MemberName> others(MemberName me, SyncState key) {
+        Set<MemberName> others = new TreeSet<>(key.standbys());
+        if (key.leader() != null) {
+            others.add(key.leader());
+        }
+        others.removeIf(me::sameStandby);
+        return others;
+    }
+
     /// @return null when the key was written in this turn
     private static @Nullable Decision claimKey(Deliberation d, ClusterView view, SyncState mine) {
         if (refused(d, Rule.SYNC_KEY_BEFORE_PROMOTION)) {
             return d.holdFor(Duration.ofMillis(200), Rule.SYNC_KEY_CHANGED);
+        }
+        SyncState key = view.sync().value();
+        if (d.memory.syncBeforeClaim == null && key.includes(d.me())) {
+            d.memory.syncBeforeClaim = key;
         }
         return d.notYet(Rule.SYNC_KEY_BEFORE_PROMOTION)
                 ? d.write(

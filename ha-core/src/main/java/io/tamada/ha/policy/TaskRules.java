@@ -4,6 +4,9 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,10 @@ final class TaskRules {
         Decision answered = refuseOthers(d, s);
         if (answered != null) {
             return answered;
+        }
+        Decision cancel = cancelStalled(d, s);
+        if (cancel != null) {
+            return cancel;
         }
         if (d.seen.lease() != null) {
             return leading(d, s);
@@ -51,9 +58,40 @@ final class TaskRules {
         return null;
     }
 
+    /// Work that is begun again afterwards. A copy is cancelled only when its source has left the
+    /// cluster: it may be idle while that source writes a checkpoint.
+    private static @Nullable Decision cancelStalled(Deliberation d, Situation.Busy s) {
+        Duration unmeasured = d.seen.lease() != null ? s.elapsed() : Duration.ZERO;
+        if (isCancelled(d) || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
+            return null;
+        }
+        if (s.task() instanceof PostgresTask.CrashRecovery) {
+            return d.said(new Decision.Cancel(Rule.CRASH_RECOVERY_TOO_SLOW));
+        }
+        Upstream source =
+                switch (s.task()) {
+                    case PostgresTask.Clone clone -> clone.source();
+                    case PostgresTask.Reinitialize again -> again.source();
+                    default -> Upstream.none();
+                };
+        return source instanceof Upstream.Member(MemberName name, _)
+                        && s.view().member(name) == null
+                ? d.said(new Decision.Cancel(Rule.COPY_STALLED), name)
+                : null;
+    }
+
     // ---- with the lease
 
     private static Decision leading(Deliberation d, Situation.Busy s) {
+        StorageFault storage = StorageRules.fault(d);
+        if (storage != null
+                && !storage.answers()
+                && !d.paused()
+                && d.seen.postgres().isUp()
+                && !isCancelled(d)) {
+            // Waiting for a disk looks like progress, so the task would never end.
+            return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
+        }
         // In pause the request is all that lets this member lead, should the first attempt fail.
         Decision cleared =
                 s.task() instanceof PostgresTask.Promote && !d.paused()
@@ -62,6 +100,13 @@ final class TaskRules {
         if (cleared != null) {
             return cleared;
         }
+        Decision giveWay =
+                s.task() instanceof PostgresTask.Promote
+                        ? StalledPromotion.decide(d, s.view(), d.stalled(Duration.ZERO))
+                        : null;
+        if (giveWay != null) {
+            return giveWay;
+        }
         if (s.task() instanceof PostgresTask.Stop stop
                 && stop.mode() == PostgresTask.Stop.Mode.FAST) {
             Decision early = earlyRelease(d, s.view(), stop);
@@ -69,11 +114,7 @@ final class TaskRules {
                     ? early
                     : d.holdFor(SOON, Rule.STOPS_TO_HAND_OVER, s.task().title());
         }
-        if (s.task() instanceof PostgresTask.CrashRecovery
-                && s.elapsed().compareTo(d.startTimeout()) > 0
-                && !isCancelled(d)) {
-            return d.said(new Decision.Cancel(Rule.CRASH_RECOVERY_TOO_SLOW));
-        }
+
         Duration next = s.task() instanceof PostgresTask.Promote ? SOON : Duration.ofSeconds(1);
         return d.holdFor(
                 Deliberation.shorter(next, d.loopWait()),

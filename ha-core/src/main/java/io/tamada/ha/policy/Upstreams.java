@@ -27,7 +27,7 @@ final class Upstreams {
         if (source != null && (iLead || (leader == null && !d.paused()))) {
             return new Upstream.Remote(source);
         }
-        MemberName preferred = preferred(view, d.me(), d.seen.me().tags());
+        MemberName preferred = preferred(view, d.me(), d.tags());
         if (preferred != null && !preferred.equals(d.me()) && view.member(preferred) != null) {
             return ofMember(view.member(preferred));
         }
@@ -67,7 +67,7 @@ final class Upstreams {
     /// The member of my chain that streams from the leader itself: me, or one above me.
     static MemberName nextToLeader(Deliberation d, ClusterView view) {
         MemberName next = d.me();
-        MemberName from = d.seen.me().tags().replicateFrom();
+        MemberName from = d.tags().replicateFrom();
         Set<MemberName> chain = new HashSet<>();
         while (from != null && chain.add(next)) {
             MemberStatus member = view.member(from);

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
@@ -36,6 +37,12 @@ public interface PostgresControl extends AutoCloseable {
     /// What the last [#look] found out about the data directory. Returns at once.
     default DataFacts dataFacts() {
         return DataFacts.NONE;
+    }
+
+    /// What the last [#look] found out about connections, progress and replication. Returns at
+    /// once.
+    default ServerHealth health() {
+        return ServerHealth.UNKNOWN;
     }
 
     /// What is wrong around the server though it may well run, such as a setting that it doesn't

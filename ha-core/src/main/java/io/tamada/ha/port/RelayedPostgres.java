@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
@@ -39,6 +40,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public DataFacts dataFacts() {
         return server.dataFacts();
+    }
+
+    @Override
+    public ServerHealth health() {
+        return server.health();
     }
 
     @Override

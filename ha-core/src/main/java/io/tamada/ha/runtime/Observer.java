@@ -5,6 +5,7 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Evidence;
@@ -63,7 +64,10 @@ final class Observer {
     /// @param routine nothing has happened, it was merely time for another look
     void newTurn(boolean routine) throws InterruptedException {
         postgresStale = true;
-        read(!routine);
+        // A watch does not show a DCS that hangs, and consent has to be asked for early.
+        boolean mayNeedConsent =
+                settings.failsafe() != FailsafeMode.OFF && world.keeper().current() != null;
+        read(!routine || mayNeedConsent);
     }
 
     /// Makes sure that what is known of the store is of this turn.
@@ -132,6 +136,7 @@ final class Observer {
                 world.postgres().storageFault(),
                 world.postgres().missingWal(),
                 world.postgres().dataFacts(),
+                world.postgres().health(),
                 pledges.toAnother(),
                 leaving,
                 evidence,

@@ -19,6 +19,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Alarm;
+import io.tamada.ha.policy.ConnectionRules;
 import io.tamada.ha.policy.DuplicateName;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
@@ -28,10 +29,8 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,12 +51,6 @@ final class StatusBoard {
     /// switches are on.
     static final String COMPATIBLE_VERSION = "4.1.4";
 
-    /// So long people are told of a copy that failed; the member may do well without it.
-    private static final Duration FAILED_COPY = Duration.ofHours(1);
-
-    /// An alarm names no more of them; the log has them all.
-    private static final int PROBLEMS_MAX = 3;
-
     private final World world;
     private final Observer observer;
     private final TaskSlot tasks;
@@ -74,10 +67,7 @@ final class StatusBoard {
     private volatile long turnPublished;
     private volatile HaStatus status;
     private HaStatus told;
-    private @Nullable FailedCopy failedCopy;
-
-    /// @param asked it was to replace the data, by an operator's wish
-    private record FailedCopy(String problem, boolean asked, long atNanos) {}
+    private final Alarms alarms = new Alarms();
 
     StatusBoard(World world, Observer observer, TaskSlot tasks, Journal journal, String software) {
         this.world = world;
@@ -195,7 +185,7 @@ final class StatusBoard {
                     DuplicateName.isForeign(seen)
                             ? view.toBuilder().withoutMember(world.name()).build()
                             : view,
-                    member(now, seen),
+                    member(now, seen, step.memory()),
                     seen.lease() != null,
                     timings.ttl(),
                     timings.loopWait(),
@@ -245,13 +235,11 @@ final class StatusBoard {
         LocalPostgres postgres = observer.postgres();
         boolean leads = seen.lease() != null;
         LocalPostgres.Server server = postgres.running();
-        Tags tags =
-                memory.syncDutyReleasedAtNanos() == null
-                        ? seen.me().tags()
-                        : seen.me().tags().withoutSyncDuty();
+        Tags inForce = memory.stream().inForce(seen.me().tags());
+        Tags tags = memory.syncDutyReleasedAtNanos() == null ? inForce : inForce.withoutSyncDuty();
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
-            failedCopy = null;
+            alarms.copyBegins();
         }
         return new HaStatus(
                 world.scope(),
@@ -272,8 +260,11 @@ final class StatusBoard {
                 memory.consentUntilNanos() != 0 || promiseRuns(seen),
                 !seen.watchdogHealthy()
                         || Alarm.ofStorage(seen) != null
-                        || Alarm.ofOtherBranch(seen, memory) != null,
-                alarm(seen, memory),
+                        || Alarm.ofOtherBranch(seen, memory) != null
+                        || (!leads
+                                && (ConnectionRules.refusesClients(seen)
+                                        || seen.now() < memory.noRaceUntilNanos())),
+                alarms.of(seen, step, observer.postgres(), world.postgres().problems()),
                 last.generation(),
                 task instanceof TaskView.Running(var running, _, _) ? running.title() : null,
                 tasks.detail(),
@@ -285,39 +276,6 @@ final class StatusBoard {
                 last.times());
     }
 
-    private @Nullable String alarm(Observation seen, Memory memory) {
-        List<String> all = new ArrayList<>();
-        String copy = ofFailedCopy(seen);
-        if (copy != null) {
-            all.add(copy);
-        }
-        String alarm = Alarm.of(seen, memory);
-        if (alarm != null) {
-            all.add(alarm);
-        }
-        // One that keeps the server down is among them already.
-        String told = String.join("; ", all);
-        List<String> more =
-                world.postgres().problems().stream().filter(p -> !told.contains(p)).toList();
-        all.addAll(more.subList(0, Math.min(more.size(), PROBLEMS_MAX)));
-        if (more.size() > PROBLEMS_MAX) {
-            all.add("and " + (more.size() - PROBLEMS_MAX) + " more in the log");
-        }
-        return all.isEmpty() ? null : String.join("; ", all);
-    }
-
-    private @Nullable String ofFailedCopy(Observation seen) {
-        FailedCopy failed = failedCopy;
-        if (failed == null) {
-            return null;
-        }
-        if (observer.postgres() instanceof LocalPostgres.NoData) {
-            return Alarm.ofMissingCopy(failed.problem);
-        }
-        boolean recent = world.time().nanos() - failed.atNanos < FAILED_COPY.toNanos();
-        return failed.asked && recent ? Alarm.ofFailedCopy(seen, failed.problem) : null;
-    }
-
     private boolean promiseRuns(Observation seen) {
         var promise = seen.ping();
         return promise != null
@@ -327,7 +285,7 @@ final class StatusBoard {
 
     // ---- the member's own key
 
-    private MemberStatus member(HaStatus now, Observation seen) {
+    private MemberStatus member(HaStatus now, Observation seen, Memory memory) {
         MemberStatus.Builder b =
                 MemberStatus.builder(seen.me().name())
                         .connUrl(seen.me().connUrl())
@@ -340,7 +298,7 @@ final class StatusBoard {
                         .pendingRestart(now.pendingRestart())
                         .scheduledRestart(now.scheduledRestart())
                         .paused(seen.settings().paused())
-                        .extra(own(now, seen));
+                        .extra(own(now, seen, memory));
         switch (now.postgres()) {
             case LocalPostgres.Primary p ->
                     b.position(p.position())
@@ -364,7 +322,7 @@ final class StatusBoard {
     }
 
     /// What only this software publishes.
-    private ConfigDocument own(HaStatus now, Observation seen) {
+    private ConfigDocument own(HaStatus now, Observation seen, Memory memory) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put(MemberStatus.SOFTWARE, software);
         if (now.alarm() != null) {
@@ -375,7 +333,9 @@ final class StatusBoard {
         }
         Timeline timeline = now.postgres().timeline();
         boolean aboutToRun =
-                now.postgres().running() == null && now.alarm() == null && !now.watchdogFailed();
+                now.postgres().running() == null
+                        && Alarm.of(seen, memory) == null
+                        && !now.watchdogFailed();
         if (timeline != null && aboutToRun) {
             own.put(MemberStatus.DATA_TIMELINE, timeline.value());
         }
@@ -395,13 +355,7 @@ final class StatusBoard {
     // ---- events
 
     void taskEnded(TaskView.Ended ended) {
-        boolean asked = ended.task() instanceof PostgresTask.Reinitialize;
-        if (asked || ended.task() instanceof PostgresTask.Clone) {
-            failedCopy =
-                    ended.result() instanceof TaskResult.Failed(String problem, _)
-                            ? new FailedCopy(problem, asked, world.time().nanos())
-                            : null;
-        }
+        alarms.taskEnded(ended, world.time().nanos());
         tell(
                 new HaEvent.TaskEnded(
                         world.time().wall(), ended.task().title(), String.valueOf(ended.result())));

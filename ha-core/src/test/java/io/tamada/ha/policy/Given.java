@@ -31,6 +31,7 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SyncState;
@@ -90,6 +91,7 @@ final class Given {
     private @Nullable StorageFault storage;
     private @Nullable MissingWal missingWal;
     private DataFacts data = DataFacts.NONE;
+    private ServerHealth health = ServerHealth.UNKNOWN;
     private boolean watchdogCanBeHad = true;
     private @Nullable FailsafePromise ping;
     private boolean leaving;
@@ -480,6 +482,26 @@ final class Given {
         return this;
     }
 
+    Given health(ServerHealth value) {
+        health = value;
+        return this;
+    }
+
+    Given connectionsFail(ServerHealth.Cause cause, Duration elapsed) {
+        return health(
+                new ServerHealth(
+                        new ServerHealth.ConnectionFailure(cause, "the error", elapsed),
+                        null,
+                        null,
+                        false));
+    }
+
+    Given stalledFor(Duration time) {
+        return health(
+                new ServerHealth(
+                        null, new ServerHealth.Progress("the startup process", time), null, false));
+    }
+
     Given watchdogFails() {
         watchdogCanBeHad = false;
         return this;
@@ -487,13 +509,17 @@ final class Given {
 
     /// A primary said this long ago that it goes on without the store.
     Given promised(String leader, Duration ago) {
+        return promised(leader, ago, Map.of());
+    }
+
+    Given promised(String leader, Duration ago, Map<String, Lsn> slots) {
         ping =
                 new FailsafePromise(
                         new FailsafePing(
                                 MemberName.of(leader),
                                 conn(leader),
                                 api(leader),
-                                Map.of(),
+                                slots,
                                 TTL,
                                 false),
                         now - ago.toNanos(),
@@ -561,7 +587,11 @@ final class Given {
 
     /// To a primary that wants to go on, or with a vote.
     Given consents(String name) {
-        consents.put(MemberName.of(name), new Consent.Accepted(null));
+        return consents(name, null);
+    }
+
+    Given consents(String name, @Nullable Lsn position) {
+        consents.put(MemberName.of(name), new Consent.Accepted(position));
         return this;
     }
 
@@ -632,6 +662,7 @@ final class Given {
                 storage,
                 missingWal,
                 data,
+                health,
                 ping,
                 leaving,
                 evidence,

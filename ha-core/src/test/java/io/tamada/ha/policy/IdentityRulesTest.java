@@ -14,7 +14,6 @@ import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// Does the data belong to this cluster?
@@ -26,10 +25,7 @@ class IdentityRulesTest {
 
     private static final PostgresTask.Stop STOP =
             new PostgresTask.Stop(
-                    PostgresTask.Stop.Mode.FAST,
-                    false,
-                    Duration.ofMinutes(1),
-                    PostgresTask.Stop.Reason.SHUTDOWN);
+                    PostgresTask.Stop.Mode.FAST, false, null, PostgresTask.Stop.Reason.SHUTDOWN);
 
     @Test
     void a_server_of_another_cluster_is_stopped_and_the_agent_ends() {

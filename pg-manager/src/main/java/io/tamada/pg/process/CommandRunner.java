@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,13 @@ public final class CommandRunner {
     private static final int OUTPUT_BYTES_MAX = 512 * 1024;
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(1);
+
+    private final Map<OsProcess, String> running = new ConcurrentHashMap<>();
+
+    /// The commands that somebody is waiting for, with the names of their programs.
+    public Map<OsProcess, String> running() {
+        return Map.copyOf(running);
+    }
 
     /// Runs a command and waits until it has ended.
     ///
@@ -37,13 +45,17 @@ public final class CommandRunner {
         return run(command, UNLIMITED, false);
     }
 
-    private static CommandResult run(Command command, Duration atMost, boolean endsWithUs)
+    private CommandResult run(Command command, Duration atMost, boolean endsWithUs)
             throws InterruptedException {
         Process process;
         try {
             process = start(command);
         } catch (IOException e) {
             return new CommandResult(CommandResult.NOT_STARTED, "", String.valueOf(e.getMessage()));
+        }
+        OsProcess started = OsProcess.of(process.pid());
+        if (started != null) {
+            running.put(started, command.program());
         }
         Output out = new Output(process.getInputStream(), command.output());
         Output err = new Output(process.getErrorStream(), command.lines());
@@ -59,6 +71,10 @@ public final class CommandRunner {
                 end(process);
             }
             throw e;
+        } finally {
+            if (started != null) {
+                running.remove(started);
+            }
         }
     }
 

@@ -10,10 +10,22 @@ final class Excuses {
 
     private static final String ALL = "";
 
+    /// Scheduled requests and expiring leases have had their effect by then.
+    private static final long SETTLE_NANOS = 120_000_000_000L;
+
     private final Map<String, Long> untilNanos = new HashMap<>();
+
+    private long quietFromNanos;
+
+    boolean isQuiet(long nowNanos) {
+        return nowNanos >= quietFromNanos;
+    }
 
     /// @param endNanos when the fault ends and what it leaves behind is over
     void note(Fault fault, long endNanos) {
+        if (!(fault instanceof Fault.RefuseLogin) && !(fault instanceof Fault.ExhaustConnections)) {
+            quietFromNanos = Math.max(quietFromNanos, endNanos + SETTLE_NANOS);
+        }
         String late = late(fault);
         if (late != null) {
             untilNanos.merge(late, endNanos, Math::max);
@@ -35,6 +47,7 @@ final class Excuses {
             case Fault.CrashPostgres(String machine) -> machine;
             case Fault.HangPostgres(String machine) -> machine;
             case Fault.SlowPostgres(String machine, _) -> machine;
+            case Fault.BlockShutdown(String machine) -> machine;
             case Fault.FreezeAgent(String machine) -> machine;
             case Fault.FreezeMachine(String machine) -> machine;
             case Fault.SlowNetwork _, Fault.LossyNetwork _, Fault.LateAnswers _, Fault.Pause _ ->

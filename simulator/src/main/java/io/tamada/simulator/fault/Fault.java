@@ -36,6 +36,24 @@ public sealed interface Fault {
     /// PostgreSQL lives and answers nothing.
     record HangPostgres(String machine) implements Fault {}
 
+    /// PostgreSQL serves its clients, but the agent has lost its session and its login is refused.
+    record RefuseLogin(String machine) implements Fault {}
+
+    /// The same, because clients have taken every connection.
+    record ExhaustConnections(String machine) implements Fault {}
+
+    /// The running postmaster accepts no new connections, while open sessions work.
+    record HangPostmaster(String machine) implements Fault {}
+
+    /// Somebody orders a smart shutdown, which waits for a client that never leaves.
+    record SmartShutdown(String machine) implements Fault {}
+
+    /// A fast shutdown never writes its checkpoint.
+    record BlockShutdown(String machine) implements Fault {}
+
+    /// A promotion never ends recovery.
+    record HangPromotion(String machine) implements Fault {}
+
     /// PostgreSQL throws away the log that standbys may still need.
     record RemoveLog(String machine) implements Fault {}
 

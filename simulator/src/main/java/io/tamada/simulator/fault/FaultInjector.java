@@ -4,6 +4,7 @@ import io.tamada.simulator.fault.Fault.Direction;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Network;
+import io.tamada.simulator.world.Obstruction;
 import io.tamada.simulator.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +56,12 @@ public final class FaultInjector {
         return excuses.excuse(machine, world.scheduler().nowNanos());
     }
 
+    /// Whether no fault is in effect, or was a moment ago, but an [Obstruction] of the agent's
+    /// access.
+    public boolean isQuiet() {
+        return excuses.isQuiet(world.scheduler().nowNanos());
+    }
+
     private void begin(FaultPlan.Entry entry) {
         injected++;
         excuses.note(
@@ -102,6 +109,13 @@ public final class FaultInjector {
             }
             case Fault.FreezeMachine(String name) -> machine(name).freeze();
             case Fault.HangPostgres(String name) -> machine(name).postgres().hang(true);
+            case Fault.RefuseLogin _,
+                    Fault.ExhaustConnections _,
+                    Fault.HangPostmaster _,
+                    Fault.BlockShutdown _,
+                    Fault.HangPromotion _ ->
+                    obstruct(fault, true);
+            case Fault.SmartShutdown(String name) -> machine(name).postgres().stopSmart();
             case Fault.RemoveLog(String name) -> machine(name).postgres().removeLog();
             case Fault.CutFromStore(String name, Direction direction) ->
                     cut(name, Network.STORE, direction, true);
@@ -149,6 +163,22 @@ public final class FaultInjector {
         }
     }
 
+    private void obstruct(Fault fault, boolean on) {
+        switch (fault) {
+            case Fault.RefuseLogin(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.LOGIN_REFUSED, on);
+            case Fault.ExhaustConnections(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.NO_FREE_CONNECTION, on);
+            case Fault.HangPostmaster(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.POSTMASTER_HANGS, on);
+            case Fault.BlockShutdown(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.SHUTDOWN_BLOCKED, on);
+            case Fault.HangPromotion(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.PROMOTION_HANGS, on);
+            default -> throw new IllegalArgumentException(fault.toString());
+        }
+    }
+
     private void remove(String name) {
         keptDown.add(name);
         supervisor.stop(machine(name));
@@ -184,6 +214,12 @@ public final class FaultInjector {
             }
             case Fault.FreezeMachine(String name) -> machine(name).thaw();
             case Fault.HangPostgres(String name) -> machine(name).postgres().hang(false);
+            case Fault.RefuseLogin _,
+                    Fault.ExhaustConnections _,
+                    Fault.HangPostmaster _,
+                    Fault.BlockShutdown _,
+                    Fault.HangPromotion _ ->
+                    obstruct(fault, false);
             case Fault.CutFromStore(String name, Direction direction) ->
                     cut(name, Network.STORE, direction, false);
             case Fault.CutFromPeer(String name, String peer, Direction direction) ->
@@ -204,6 +240,7 @@ public final class FaultInjector {
             case Fault.Pause() -> operators.pause(false);
             case Fault.Configure(String setting, _) -> operators.restore(setting);
             case Fault.CrashPostgres _,
+                    Fault.SmartShutdown _,
                     Fault.BackUpStore _,
                     Fault.RestoreStore _,
                     Fault.OverrideSyncNames _,
@@ -281,6 +318,9 @@ public final class FaultInjector {
             m.thaw();
             m.postgres().hang(false);
             m.postgres().refuseStream(false);
+            for (Obstruction obstruction : Obstruction.values()) {
+                m.postgres().obstruct(obstruction, false);
+            }
             m.postgres().slowDown(0);
             AgentProcess agent = m.agent();
             if (agent != null && agent.process().isFrozen()) {

@@ -62,8 +62,38 @@ public final class FaultPlan {
             long at = random.nextLong(seconds * SECOND);
             entries.add(new Entry(at, plan.duration(), fault));
         }
+        // By a generator of their own, so that the other faults of a seed do not depend on them.
+        SplittableRandom own = new SplittableRandom(entries.getFirst().atNanos());
+        if (own.nextInt(3) == 0) {
+            if (own.nextInt(4) == 0) {
+                entries.clear();
+            }
+            entries.addAll(new FaultPlan(machines, scope, own).obstructions(seconds));
+        }
         entries.sort(Comparator.comparingLong(Entry::atNanos));
         return entries;
+    }
+
+    private List<Entry> obstructions(int seconds) {
+        String machine = machine();
+        long at = random.nextLong(seconds * SECOND);
+        long lasts = random.nextBoolean() ? duration() : seconds * SECOND;
+        Fault handOver =
+                scope.operators() ? new Fault.Switchover("") : new Fault.StopAgent(machine());
+        return switch (random.nextInt(6)) {
+            case 0 -> List.of(new Entry(at, lasts, new Fault.RefuseLogin(machine)));
+            case 1 -> List.of(new Entry(at, lasts, new Fault.ExhaustConnections(machine)));
+            case 2 -> List.of(new Entry(at, lasts, new Fault.HangPostmaster(machine)));
+            case 3 -> List.of(new Entry(at, 0, new Fault.SmartShutdown(machine)));
+            case 4 ->
+                    List.of(
+                            new Entry(at, lasts, new Fault.BlockShutdown(machine)),
+                            new Entry(at, duration(), handOver));
+            default ->
+                    List.of(
+                            new Entry(at, lasts, new Fault.HangPromotion(machine)),
+                            new Entry(at, duration(), handOver));
+        };
     }
 
     /// A member is lost, perhaps the one that has just begun to make the cluster.

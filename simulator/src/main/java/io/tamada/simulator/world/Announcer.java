@@ -49,4 +49,9 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     public void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {
         observers.forEach(o -> o.rewinding(server, data, source));
     }
+
+    @Override
+    public void stopsServing(PostgresServer server) {
+        observers.forEach(o -> o.stopsServing(server));
+    }
 }

@@ -66,7 +66,9 @@ public final class Clients {
 
     private void write(Machine machine) {
         PostgresServer server = machine.postgres();
-        if (!server.isWritable() || !world.network().connects(Network.CLIENTS, machine.name())) {
+        if (!server.isWritable()
+                || server.has(Obstruction.POSTMASTER_HANGS)
+                || !world.network().connects(Network.CLIENTS, machine.name())) {
             return;
         }
         SplittableRandom random = world.scheduler().random();

@@ -33,7 +33,9 @@ public final class DataDirectory {
 
     enum Partial {
         CLONE,
-        REWIND
+        REWIND,
+        /// Complete, but without roles: no client can log in.
+        BOOTSTRAP
     }
 
     /// Where the log begins that is still here: a copy has none of what was before it.
@@ -74,7 +76,7 @@ public final class DataDirectory {
 
     /// Whether it is complete, so that a server may start on it.
     public boolean isConsistent() {
-        return partial == null;
+        return partial == null || partial == Partial.BOOTSTRAP;
     }
 
     String effectiveNames() {

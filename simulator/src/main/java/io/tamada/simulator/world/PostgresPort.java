@@ -4,6 +4,8 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -33,6 +35,8 @@ public final class PostgresPort implements PostgresControl {
     private boolean sawItRunning;
     private @Nullable Long silentSince;
     private @Nullable Long drySince;
+    private @Nullable Cause cause;
+    private long causeSince;
     private @Nullable String lastFailure;
 
     public PostgresPort(World world, Machine machine) {
@@ -58,8 +62,15 @@ public final class PostgresPort implements PostgresControl {
     public LocalPostgres look(Deadline by) throws InterruptedException {
         takeTime(MILLIS, 5 * MILLIS);
         Phase phase = server.phase();
-        if (server.isHung()) {
-            Reply.pause(world.scheduler(), Math.min(by.remaining().toNanos(), 2000 * MILLIS));
+        Cause before = cause;
+        cause = cause();
+        if (cause != before) {
+            causeSince = machine.clock().nanos();
+        }
+        if (server.isHung() || isLockedOut()) {
+            if (server.isHung()) {
+                Reply.pause(world.scheduler(), Math.min(by.remaining().toNanos(), 2000 * MILLIS));
+            }
             Long since = silentSince;
             if (since == null) {
                 since = machine.clock().nanos();
@@ -67,7 +78,7 @@ public final class PostgresPort implements PostgresControl {
             }
             return new LocalPostgres.Unresponsive(
                     server.data().control(),
-                    phase == Phase.PRIMARY || server.wasPrimary(),
+                    phase == Phase.PRIMARY || phase == Phase.PROMOTING || server.wasPrimary(),
                     Duration.ofNanos(machine.clock().nanos() - since),
                     "statement timeout");
         }
@@ -80,6 +91,53 @@ public final class PostgresPort implements PostgresControl {
                 server,
                 Duration.ofNanos(world.scheduler().nowNanos() - server.phaseSince()),
                 stopped());
+    }
+
+    /// The files of a server that starts or stops tell so without a login.
+    boolean isLockedOut() {
+        Phase phase = server.phase();
+        return server.locksAgentOut()
+                && (phase == Phase.PRIMARY || phase == Phase.STANDBY || phase == Phase.PROMOTING);
+    }
+
+    private @Nullable Cause cause() {
+        if (server.isHung() || server.has(Obstruction.POSTMASTER_HANGS)) {
+            return Cause.NOT_ACCEPTING;
+        }
+        if (!isLockedOut()) {
+            return null;
+        }
+        return server.has(Obstruction.LOGIN_REFUSED)
+                ? Cause.LOGIN_REFUSED
+                : Cause.NO_FREE_CONNECTION;
+    }
+
+    @Override
+    public ServerHealth health() {
+        Cause known = cause;
+        Phase phase = server.phase();
+        boolean stalled =
+                (phase == Phase.PROMOTING && server.has(Obstruction.PROMOTION_HANGS))
+                        || (phase == Phase.STOPPING && server.has(Obstruction.SHUTDOWN_BLOCKED));
+        boolean works = phase == Phase.STARTING && !server.isHung();
+        return new ServerHealth(
+                known == null
+                        ? null
+                        : new ServerHealth.ConnectionFailure(
+                                known,
+                                "simulated",
+                                Duration.ofNanos(machine.clock().nanos() - causeSince)),
+                stalled || works
+                        ? new ServerHealth.Progress(
+                                "PostgreSQL",
+                                Duration.ofNanos(
+                                        works
+                                                ? 0
+                                                : world.scheduler().nowNanos()
+                                                        - server.phaseSince()))
+                        : null,
+                null,
+                false);
     }
 
     private LocalPostgres stopped() {
@@ -99,11 +157,15 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public DataFacts dataFacts() {
         DataDirectory data = server.disk();
-        boolean halfRewound = data != null && data.partial == DataDirectory.Partial.REWIND;
+        DataDirectory.Partial partial = data == null ? null : data.partial;
         return new DataFacts(
                 Set.of(machine.location()),
                 data == null || server.phase() == Phase.DOWN ? null : Looks.history(data.branch),
-                halfRewound ? DataFacts.Interrupted.REWIND : DataFacts.Interrupted.NOTHING);
+                switch (partial) {
+                    case REWIND -> DataFacts.Interrupted.REWIND;
+                    case BOOTSTRAP -> DataFacts.Interrupted.BOOTSTRAP;
+                    case null, default -> DataFacts.Interrupted.NOTHING;
+                });
     }
 
     /// Known as soon as it is so.
@@ -135,6 +197,9 @@ public final class PostgresPort implements PostgresControl {
         DataDirectory data = server.disk();
         if (data == null) {
             return new OrderResult.Failed("there is no data");
+        }
+        if (isLockedOut()) {
+            return new OrderResult.Failed("the agent can't log in");
         }
         switch (order) {
             case PostgresOrder.Follow(Upstream upstream, _) -> {

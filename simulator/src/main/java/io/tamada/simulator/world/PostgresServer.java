@@ -8,8 +8,10 @@ import io.tamada.simulator.baton.Reply;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,8 @@ public final class PostgresServer {
     private long phaseSince;
     private long incarnation;
     private boolean hung;
+    private boolean waitsForClients;
+    private final Set<Obstruction> obstructions = EnumSet.noneOf(Obstruction.class);
     private boolean streamRefused;
     private boolean stoppedToHandOver;
     private boolean checkpointed = true;
@@ -76,7 +80,26 @@ public final class PostgresServer {
 
     /// Clients can write here right now, as far as this server is concerned.
     public boolean isWritable() {
-        return phase == Phase.PRIMARY && machine.isRunning() && !hung;
+        return phase == Phase.PRIMARY && machine.isRunning() && !hung && data().partial == null;
+    }
+
+    public boolean has(Obstruction obstruction) {
+        return obstructions.contains(obstruction);
+    }
+
+    /// The agent can't ask it, although it serves its clients.
+    public boolean locksAgentOut() {
+        return has(Obstruction.LOGIN_REFUSED) || has(Obstruction.NO_FREE_CONNECTION);
+    }
+
+    public void obstruct(Obstruction obstruction, boolean on) {
+        if (!on) {
+            obstructions.remove(obstruction);
+        } else if (obstruction != Obstruction.POSTMASTER_HANGS
+                || phase == Phase.PRIMARY
+                || phase == Phase.STANDBY) {
+            obstructions.add(obstruction);
+        }
     }
 
     public boolean hasData() {
@@ -159,6 +182,13 @@ public final class PostgresServer {
     }
 
     private void enter(Phase next) {
+        if (phase == Phase.PRIMARY) {
+            world.oracle().stopsServing(this);
+        }
+        if (next == Phase.DOWN) {
+            waitsForClients = false;
+            obstructions.remove(Obstruction.POSTMASTER_HANGS);
+        }
         phase = next;
         phaseSince = world.scheduler().nowNanos();
         world.note(
@@ -191,6 +221,19 @@ public final class PostgresServer {
                     }
                     if (hung) {
                         later(100 * MILLIS, action);
+                    } else {
+                        action.run();
+                    }
+                });
+    }
+
+    /// The same, and not while this is in the way.
+    private void later(long delayNanos, Obstruction obstruction, Runnable action) {
+        later(
+                delayNanos,
+                () -> {
+                    if (has(obstruction)) {
+                        later(SECONDS, obstruction, action);
                     } else {
                         action.run();
                     }
@@ -232,7 +275,8 @@ public final class PostgresServer {
     /// Removes the data; the server must be down.
     void removeData(String reason) {
         if (data != null) {
-            if (data.partial != DataDirectory.Partial.CLONE) {
+            if (data.partial != DataDirectory.Partial.CLONE
+                    && data.partial != DataDirectory.Partial.BOOTSTRAP) {
                 world.oracle().dataRemoved(this, data, reason);
             }
             data = null;
@@ -496,6 +540,7 @@ public final class PostgresServer {
         enter(Phase.PROMOTING);
         later(
                 slowed(50 * MILLIS, 800 * MILLIS),
+                Obstruction.PROMOTION_HANGS,
                 () -> {
                     DataDirectory d = data();
                     world.oracle().promoting(this, d.branch, d.position);
@@ -514,25 +559,41 @@ public final class PostgresServer {
 
     // --- stop
 
+    /// Accepts no more connections, and goes no further until a faster shutdown is ordered.
+    public void stopSmart() {
+        if (machine.isRunning() && (phase == Phase.PRIMARY || phase == Phase.STANDBY)) {
+            beginShutdown();
+            waitsForClients = true;
+        }
+    }
+
+    private void beginShutdown() {
+        if (phase != Phase.STOPPING) {
+            primaryBefore = phase == Phase.PRIMARY;
+            enter(Phase.STOPPING);
+        }
+        dropSessions();
+        Replication old = source;
+        if (old != null) {
+            old.closeAtStandby();
+        }
+    }
+
     /// Ends sessions, writes the shutdown checkpoint, ships it to connected standbys, exits.
     void stopFast() {
-        if (phase == Phase.DOWN || phase == Phase.STOPPING) {
+        if (phase == Phase.DOWN || (phase == Phase.STOPPING && !waitsForClients)) {
             return;
         }
         if (phase == Phase.STARTING || phase == Phase.PROMOTING) {
             stopImmediately();
             return;
         }
-        boolean primary = phase == Phase.PRIMARY;
-        primaryBefore = primary;
-        enter(Phase.STOPPING);
-        dropSessions();
-        Replication old = source;
-        if (old != null) {
-            old.closeAtStandby();
-        }
+        beginShutdown();
+        waitsForClients = false;
+        boolean primary = primaryBefore;
         later(
                 slowed(20 * MILLIS, 600 * MILLIS),
+                Obstruction.SHUTDOWN_BLOCKED,
                 () -> {
                     DataDirectory d = data();
                     if (primary) {

@@ -18,7 +18,7 @@ final class PostgresTasks {
 
     private static final long MILLIS = 1_000_000L;
     private static final long SECONDS = 1000 * MILLIS;
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
     private static final String NO_ANSWER = "the source does not answer";
 
     private final World world;
@@ -78,9 +78,11 @@ final class PostgresTasks {
             case PostgresTask.Initialize() -> initialize(progress);
             case PostgresTask.FinishBootstrap() -> {
                 takeTime(100 * MILLIS, SECONDS);
-                yield server.phase() == Phase.PRIMARY
-                        ? TaskResult.success()
-                        : failed("the server is gone");
+                if (server.phase() != Phase.PRIMARY) {
+                    yield failed("the server is gone");
+                }
+                server.data().partial = null;
+                yield TaskResult.success();
             }
             case PostgresTask.DiscardBootstrap() -> {
                 halt();
@@ -117,7 +119,9 @@ final class PostgresTasks {
             server.removeData("bootstrap");
         }
         if (server.hasData()) {
-            return new TaskResult.Failed("the data directory is not empty", false);
+            return server.data().partial == DataDirectory.Partial.BOOTSTRAP
+                    ? start(false, Duration.ofMinutes(1))
+                    : new TaskResult.Failed("the data directory is not empty", false);
         }
         progress.state(PostgresState.INITIALIZING);
         takeTime(SECONDS, 4 * SECONDS);
@@ -126,6 +130,7 @@ final class PostgresTasks {
         }
         long id = 7_000_000_000_000L + world.scheduler().random().nextLong(1_000_000_000L);
         server.install(new DataDirectory(new SystemId(Long.toString(id)), 0x1000000));
+        server.data().partial = DataDirectory.Partial.BOOTSTRAP;
         return start(false, Duration.ofMinutes(1));
     }
 
@@ -167,11 +172,21 @@ final class PostgresTasks {
             takeTime(10 * MILLIS, 2 * SECONDS);
         }
         server.stopFast();
-        Duration limit = stop.timeout() == null ? Duration.ofHours(1) : stop.timeout();
-        if (!awaitServer(() -> server.phase() == Phase.DOWN, limit(limit))) {
-            halt();
-        }
+        awaitShutdown(stop.timeout() == null ? Duration.ofHours(1) : stop.timeout());
         return TaskResult.success();
+    }
+
+    /// A fast shutdown becomes an immediate one when its time is over or it makes no progress.
+    private void awaitShutdown(Duration timeout) throws InterruptedException {
+        long end = limit(timeout);
+        while (!awaitServer(
+                () -> server.phase() == Phase.DOWN, Math.min(end, limit(STALL_LIMIT)))) {
+            if (world.scheduler().nowNanos() >= end
+                    || server.isHung()
+                    || server.has(Obstruction.SHUTDOWN_BLOCKED)) {
+                halt();
+            }
+        }
     }
 
     private void halt() throws InterruptedException {
@@ -191,9 +206,7 @@ final class PostgresTasks {
                                 && server.data().standbySignal);
         port.stopIsAsked(true);
         server.stopFast();
-        if (!awaitServer(() -> server.phase() == Phase.DOWN, limit(STOP_LIMIT))) {
-            return failed("the server did not stop");
-        }
+        awaitShutdown(Duration.ofHours(1));
         if (upstream != null && server.hasData()) {
             server.data().upstream = upstream;
         }
@@ -204,6 +217,9 @@ final class PostgresTasks {
         takeTime(MILLIS, 20 * MILLIS);
         if (!promote.lease().isHeldNow()) {
             return failed("the lease is not held any more");
+        }
+        if (port.isLockedOut()) {
+            return failed("the agent can't log in");
         }
         if (server.phase() != Phase.STANDBY) {
             return failed("the server is not a standby");
@@ -252,9 +268,7 @@ final class PostgresTasks {
         if (server.phase() != Phase.DOWN) {
             port.stopIsAsked(true);
             server.stopFast();
-            if (!awaitServer(() -> server.phase() == Phase.DOWN, limit(STOP_LIMIT))) {
-                return failed("the server did not stop");
-            }
+            awaitShutdown(Duration.ofHours(1));
         }
         PostgresServer from = reachable(source);
         if (from == null || from.phase() != Phase.PRIMARY) {

@@ -18,6 +18,9 @@ public interface WorldObserver {
     /// An agent has ended by itself, and the guard of its server is still armed.
     void guardLeftArmed(PostgresServer server);
 
+    /// A primary is stopped, or has crashed.
+    default void stopsServing(PostgresServer server) {}
+
     /// A server is started on this data.
     default void starting(PostgresServer server, DataDirectory data) {}
 

@@ -1,0 +1,113 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PeerClient;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What goes on while a member waits for the DCS, for a leader, or for its server to let it in:
+/// configuration, replication slots, and the stream of a standby cluster.
+final class RoutineWork {
+
+    /// A shorter wait is part of a failover, which nothing may delay.
+    private static final Duration WAIT_MIN = Duration.ofMillis(500);
+
+    /// An election that needs nobody's help is over by then.
+    private static final Duration ELECTION = Duration.ofSeconds(2);
+
+    /// An order to PostgreSQL may take this long, and must not delay a demotion.
+    private static final Duration ORDER = Duration.ofSeconds(6);
+
+    private static final Set<Rule> CANNOT_LEAD =
+            EnumSet.of(
+                    Rule.NOT_ALLOWED_TO_PROMOTE,
+                    Rule.NO_RACE_WITHOUT_WATCHDOG,
+                    Rule.NO_RACE_WITHOUT_STORAGE,
+                    Rule.NO_RACE_WHILE_HUNG,
+                    Rule.NOT_IN_FAILSAFE,
+                    Rule.RACE_AFTER_FAILED_PROMOTE,
+                    Rule.NOT_THE_HEALTHIEST);
+
+    private RoutineWork() {}
+
+    /// @return null when there is nothing to do but wait
+    static @Nullable Decision during(Deliberation d, Situation situation, Decision.Hold hold) {
+        if (hold.atMost().compareTo(WAIT_MIN) < 0
+                || d.seen.leaving()
+                || d.seen.task() instanceof TaskView.Running
+                || DuplicateName.isTaken(d.seen)
+                || !hasSettings(d)) {
+            return null;
+        }
+        if (d.seen.postgres().running() == null) {
+            return ConnectionRules.mayNeedOtherSettings(d.seen) ? Duties.configure(d) : null;
+        }
+        if (situation instanceof Situation.StoreSilent && hasTime(d, hold)) {
+            return withoutDcs(d);
+        }
+        return situation instanceof Situation.Leaderless(ClusterView view)
+                ? withoutLeader(d, view, hold)
+                : null;
+    }
+
+    /// Right after the start the DCS may only be late, and its configuration newer than the local
+    /// copy.
+    private static boolean hasSettings(Deliberation d) {
+        Long started = d.memory.firstTurnNanos;
+        return d.seen.store() instanceof StoreAnswer.Seen
+                || d.memory.lastHealthy != null
+                || (started != null && d.longAgo(started, d.ttl()));
+    }
+
+    private static boolean hasTime(Deliberation d, Decision.Hold hold) {
+        Duration left = d.entitledFor();
+        return !d.seen.postgres().mayAcceptWrites()
+                || d.paused()
+                || hold.rule() == Rule.LEADS_BY_CONSENT
+                || (left != null && left.compareTo(LeaseMargins.stop(d.ttl()).plus(ORDER)) > 0);
+    }
+
+    private static @Nullable Decision withoutDcs(Deliberation d) {
+        Decision configure = Duties.configureUntilDone(d);
+        ClusterView last = d.memory.lastHealthy;
+        if (configure != null || last == null) {
+            return configure;
+        }
+        FailsafePromise promise = d.seen.ping();
+        Map<MemberName, PeerClient.Consent> answers = d.seen.evidence().consents();
+        if (answers != null) {
+            return Duties.advanceSlots(d, FailsafeView.withAnswers(last, answers));
+        }
+        return promise != null && promise.untilNanos() - d.seen.now() > 0
+                ? Duties.advanceSlots(d, FailsafeView.withRequest(last, promise.ping()))
+                : null;
+    }
+
+    private static @Nullable Decision withoutLeader(
+            Deliberation d, ClusterView view, Decision.Hold hold) {
+        if (!ElectionRules.raceLasts(d, ELECTION)) {
+            return null;
+        }
+        if (d.standbyCluster()
+                && CANNOT_LEAD.contains(hold.rule())
+                && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
+            Upstream wanted = d.upstream(view, null);
+            Decision follow =
+                    wanted.equals(standby.upstream()) ? null : FollowerRules.repoint(d, wanted);
+            if (follow != null) {
+                return follow;
+            }
+        }
+        Decision configure = Duties.configureUntilDone(d);
+        // The keys of the others may have expired together with the leader's.
+        return configure != null
+                ? configure
+                : Duties.slots(d, view, !ElectionRules.raceLasts(d, d.ttl()));
+    }
+}

@@ -1,0 +1,127 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// A standby that receives no WAL is a fault, whatever the reason: timelines are compared again, a
+/// failing `replicatefrom` member is bypassed, and an alarm is raised.
+public final class StarvedStandby {
+
+    private static final Duration REPAIR_EVERY = Duration.ofSeconds(10);
+
+    /// How long a `replicatefrom` member that looks healthy but delivers nothing is bypassed.
+    private static final Duration BYPASS = Duration.ofMinutes(5);
+
+    private StarvedStandby() {}
+
+    static void remember(Deliberation d) {
+        StreamMemory before = d.memory.stream;
+        if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            d.memory.stream = StreamMemory.NONE.bypassing(before.bypassUntilNanos());
+            return;
+        }
+        boolean starved = standby.position().equals(before.position()) && expectsWal(d, standby);
+        boolean continues = starved && before.starvedSinceNanos() != null;
+        if (!continues) {
+            d.memory.stream =
+                    new StreamMemory(
+                            standby.position(),
+                            starved ? d.seen.now() : null,
+                            d.seen.now(),
+                            before.bypassUntilNanos());
+        }
+    }
+
+    private static boolean expectsWal(Deliberation d, LocalPostgres.Standby standby) {
+        ClusterView view =
+                d.seen.store() instanceof StoreAnswer.Seen(ClusterView seen)
+                        ? seen
+                        : ClusterView.EMPTY;
+        boolean leads = d.seen.lease() != null;
+        boolean hasSource =
+                switch (standby.upstream()) {
+                    case Upstream.Member _ -> !leads;
+                    case Upstream.Remote(StandbyCluster remote) -> remote.host() != null;
+                    case null, default -> d.anotherLeads(view);
+                };
+        boolean behind = d.anotherLeads(view) && view.status().optime().isAfter(standby.position());
+        return hasSource
+                && !d.seen.me().tags().noStream()
+                && !d.seen.health().replayDelayed()
+                && (!standby.isStreaming() || behind);
+    }
+
+    /// Changes what the rules that follow go by.
+    static void repair(Deliberation d, ClusterView view, @Nullable MemberName leader) {
+        StreamMemory stream = d.memory.stream;
+        MemberName preferred = d.seen.me().tags().replicateFrom();
+        MemberStatus source =
+                preferred == null || preferred.equals(leader) ? null : view.member(preferred);
+        Long until = stream.bypassUntilNanos();
+        if (until != null
+                && (source == null || (isStreaming(source) && d.seen.now() - until >= 0))) {
+            d.memory.stream = stream.bypassing(null).repaired(d.seen.now());
+            return;
+        }
+        if (d.paused()
+                || stream.starvedSinceNanos() == null
+                || !d.longAgo(stream.repairedNanos(), REPAIR_EVERY)) {
+            return;
+        }
+        d.memory.stream = stream.repaired(d.seen.now());
+        if (!d.memory.rewind.isPending() && !(d.memory.rewind instanceof RewindState.Failed)) {
+            // The source may have failed over behind the same address.
+            d.memory.rewind = new RewindState.Check();
+        }
+        MemberStatus leading = leader == null ? null : view.member(leader);
+        // A member that reads the archive is always behind.
+        if (until == null
+                && source != null
+                && !source.tags().noStream()
+                && leading != null
+                && leading.isRunning()) {
+            d.because("no WAL arrives from " + preferred + ": streaming from the leader instead");
+            d.memory.stream =
+                    d.memory.stream.bypassing(
+                            d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0));
+        }
+    }
+
+    private static boolean isStreaming(MemberStatus member) {
+        return member.isRunning()
+                && "streaming".equals(member.replicationState())
+                && member.alarm() == null;
+    }
+
+    /// @return null while WAL arrives, or has not been missing for long
+    public static @Nullable String alarm(Observation seen, Memory memory) {
+        Long since = memory.stream().starvedSinceNanos();
+        if (since == null
+                || seen.now() - since < Waits.alarmAfter(seen).toNanos()
+                || !(seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return null;
+        }
+        String source =
+                switch (standby.upstream()) {
+                    case Upstream.Member(MemberName name, _) -> name.value();
+                    case Upstream.Remote(StandbyCluster remote) -> String.valueOf(remote.host());
+                    case null, default -> "the leader";
+                };
+        String error = seen.health().replicationError();
+        String cause =
+                error != null
+                        ? " (" + error + ")"
+                        : standby.isStreaming() ? " (the connection is open but idle)" : "";
+        return MemberStatus.NO_WAL
+                + " from "
+                + source
+                + cause
+                + "; check the PostgreSQL log here, and pg_hba.conf, the replication role and the slot there";
+    }
+}

@@ -1,0 +1,141 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Every wait ends or raises an alarm. A rule that holds is a wait unless it is listed here as a
+/// steady state, so a new rule is covered without further work.
+public final class Waits {
+
+    private static final Duration ALARM_MIN = Duration.ofSeconds(15);
+    private static final Duration ALARM_MAX = Duration.ofMinutes(1);
+
+    /// Copies and scripts may be idle while another machine works for them.
+    private static final Duration IDLE_MAX = Duration.ofMinutes(5);
+
+    /// How long a shutdown that somebody else has ordered may take before the agent completes it.
+    private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
+
+    private static final Set<Rule> STEADY =
+            EnumSet.of(
+                    Rule.LEADS,
+                    Rule.LEADS_STANDBY_CLUSTER,
+                    Rule.FOLLOWS,
+                    Rule.FOLLOWS_STANDBY_LEADER,
+                    Rule.DOWN_IN_PAUSE,
+                    Rule.EMPTY_IN_PAUSE,
+                    Rule.NO_RACE_IN_PAUSE,
+                    Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE,
+                    Rule.RACE_BACKOFF);
+
+    private Waits() {}
+
+    /// One ttl: an ordinary failover is over by then.
+    static Duration alarmAfter(Observation seen) {
+        return clamp(seen.settings().timings().ttl(), ALARM_MAX);
+    }
+
+    private static Duration clamp(Duration value, Duration most) {
+        return Duration.ofNanos(Math.clamp(value.toNanos(), ALARM_MIN.toNanos(), most.toNanos()));
+    }
+
+    static void remember(Deliberation d) {
+        if (d.seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded()) {
+            d.memory.waitingSinceNanos = null;
+        }
+        boolean stopping =
+                d.seen.postgres() instanceof LocalPostgres.Stopping
+                        && d.seen.task() instanceof TaskView.Idle;
+        d.memory.stoppingSinceNanos =
+                stopping
+                        ? Objects.requireNonNullElse(d.memory.stoppingSinceNanos, d.seen.now())
+                        : null;
+    }
+
+    static void holds(Deliberation d, Rule rule) {
+        // The member that bootstraps the cluster reports its own progress.
+        boolean anotherWorks =
+                rule == Rule.WAIT_FOR_BOOTSTRAP
+                        && d.storedView().initialization() instanceof Initialization.InProgress;
+        boolean recovers =
+                d.seen.task() instanceof TaskView.Idle && d.seen.health().progress() != null;
+        d.memory.waitingSinceNanos =
+                STEADY.contains(rule) || anotherWorks || recovers
+                        ? null
+                        : Objects.requireNonNullElse(d.memory.waitingSinceNanos, d.seen.now());
+    }
+
+    /// A smart shutdown waits for the last client, while no new one gets in.
+    ///
+    /// @return null unless such a shutdown lasts
+    static @Nullable Decision completeShutdown(Deliberation d) {
+        Long since = d.memory.stoppingSinceNanos;
+        if (since == null || d.paused() || !d.longAgo(since, FOREIGN_SHUTDOWN)) {
+            return null;
+        }
+        return d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP);
+    }
+
+    /// @return null while the member is in a steady state, makes progress, or has not waited for
+    ///   long
+    public static @Nullable String alarm(Observation seen, Step step) {
+        ServerHealth.Progress progress = seen.health().progress();
+        if (progress != null) {
+            return ofWork(seen, progress);
+        }
+        Long since = step.memory().waitingSinceNanos();
+        if (since == null
+                || seen.now() - since < alarmAfter(seen).toNanos()
+                || !(step.decision() instanceof Decision.Hold(Rule rule, _))) {
+            return null;
+        }
+        return switch (rule.topic()) {
+            case NOBODY_LEADS ->
+                    "the cluster has no leader ("
+                            + step.says()
+                            + "); start a member that may be promoted, or choose one with: tamadactl failover";
+            case THE_STORE_IS_SILENT -> step.says() + "; restore the connection to the DCS";
+            case DIVERGENCE ->
+                    String.join(
+                                    "; ",
+                                    step.because().isEmpty()
+                                            ? List.of(step.says())
+                                            : step.because())
+                            + "; check that the replication role may connect to the leader";
+            default -> step.says() + "; see the logs of the agent and of PostgreSQL on this member";
+        };
+    }
+
+    private static @Nullable String ofWork(Observation seen, ServerHealth.Progress progress) {
+        Duration start = seen.settings().primaryStartTimeout();
+        boolean leads = seen.lease() != null;
+        if (progress.stalled().compareTo(leads ? alarmAfter(seen) : clamp(start, IDLE_MAX)) >= 0) {
+            String work =
+                    seen.task() instanceof TaskView.Running(PostgresTask task, _, _)
+                            ? "'" + task.title() + "'"
+                            : seen.postgres() instanceof LocalPostgres.Stopping
+                                    ? "the shutdown"
+                                    : "recovery";
+            return work
+                    + " makes no progress; see in the logs what "
+                    + progress.subject()
+                    + " waits for"
+                    + (leads ? "" : ", or start over with: tamadactl reinit --force");
+        }
+        return leads
+                        && seen.postgres() instanceof LocalPostgres.Starting starting
+                        && starting.elapsed().compareTo(start) > 0
+                        && !start.isZero()
+                ? "recovery has exceeded primary_start_timeout, and goes on because it makes progress; to fail over now: tamadactl failover"
+                : null;
+    }
+}

@@ -1,0 +1,140 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.SlotPlan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/// What goes on without the DCS or a leader.
+class RoutineWorkRulesTest {
+
+    private static final Duration LATER = Duration.ofSeconds(10);
+    private static final Upstream.Member B = Given.upstreamOf("b");
+
+    private static Given withSlots() {
+        return given().config("postgresql", Map.of("use_slots", true));
+    }
+
+    private static SlotPlan plan(Turn turn) {
+        return ((PostgresOrder.SyncSlots) turn.ordered(Rule.SYNC_SLOTS)).plan();
+    }
+
+    private static LocalPostgres.Server serverWith(String slot) {
+        return Given.server(1, List.of(), Map.of(slot, SlotFacts.physical(false, Lsn.of(10))));
+    }
+
+    @Test
+    void a_reload_is_applied_without_the_dcs() {
+        given().storeSilent().notConfigured().turn().goes(Rule.CONFIGURE, Rule.STORE_SILENT);
+        given().iLead().primary().storeSilent().notConfigured().turn().passes(Rule.CONFIGURE);
+    }
+
+    @Test
+    void it_does_not_delay_a_demotion() {
+        given().iLeadFor(Duration.ofSeconds(8))
+                .primary()
+                .storeSilent()
+                .notConfigured()
+                .turn()
+                .never(Rule.CONFIGURE);
+    }
+
+    @Test
+    void without_a_leader_configuration_and_slots_are_maintained() {
+        Turn turn =
+                withSlots()
+                        .config("slots", Map.of("backup", Map.of("type", "physical")))
+                        .nobodyLeads()
+                        .watchdogUnhealthy()
+                        .later(LATER)
+                        .notConfigured()
+                        .turn();
+
+        assertThat(plan(turn.passes(Rule.CONFIGURE)).wanted()).containsKey("backup");
+    }
+
+    @Test
+    void a_standby_advances_its_slots_to_the_positions_in_the_request_and_creates_none() {
+        Turn turn =
+                withSlots()
+                        .config("slots", Map.of("backup", Map.of("type", "physical")))
+                        .postgres(
+                                new LocalPostgres.Standby(
+                                        serverWith("backup"),
+                                        Lsn.of(1000),
+                                        Lsn.of(1000),
+                                        null,
+                                        false,
+                                        "streaming",
+                                        B,
+                                        null))
+                        .storeSilent()
+                        .promised("b", Duration.ZERO, Map.of("backup", Lsn.of(900)))
+                        .turn();
+
+        assertThat(plan(turn).keepUnknown()).isTrue();
+        assertThat(plan(turn).wanted())
+                .containsOnlyKeys("backup")
+                .extractingByKey("backup")
+                .extracting(SlotPlan.Wanted::position)
+                .isEqualTo(Lsn.of(900));
+    }
+
+    @Test
+    void the_primary_advances_the_slot_of_a_cascading_standby_to_its_answer() {
+        Turn turn =
+                withSlots()
+                        .config("failsafe_mode", true)
+                        .iLead()
+                        .failsafe("a", "b", "c")
+                        .member("c", m -> m.tags(new Tags(Map.of("replicatefrom", "b"))))
+                        .postgres(
+                                new LocalPostgres.Primary(
+                                        serverWith("c"), Lsn.of(1000), "", "on", null, true))
+                        .storeSilent()
+                        .consents("b")
+                        .consents("c", Lsn.of(800))
+                        .turn()
+                        .holds(Rule.LEADS_BY_CONSENT);
+
+        assertThat(plan(turn).wanted())
+                .extractingByKey("c")
+                .extracting(SlotPlan.Wanted::position)
+                .isEqualTo(Lsn.of(800));
+    }
+
+    @Test
+    void a_member_of_a_standby_cluster_that_can_not_lead_follows_the_remote_source() {
+        Turn turn =
+                given().standbyCluster().nobodyLeads().tag("nofailover", true).later(LATER).turn();
+
+        assertThat(((PostgresOrder.Follow) turn.ordered(Rule.FOLLOW)).upstream())
+                .isInstanceOf(Upstream.Remote.class);
+    }
+
+    @Test
+    void a_standby_leader_without_wal_compares_timelines_again() {
+        Given leader = given().standbyCluster().iLead();
+        Upstream remote =
+                new Upstream.Remote(
+                        Objects.requireNonNull(leader.observation().settings().standbyCluster()));
+        leader.postgres(Given.standby(1, 1000, remote, null))
+                .compared(new Divergence.Diverged("forked"));
+        leader.turn().never(Rule.COMPARE_WITH_LEADER);
+        leader.turn().never(Rule.COMPARE_WITH_LEADER);
+
+        leader.later(LATER).turn().ends(Rule.REWIND);
+    }
+}

@@ -1,0 +1,221 @@
+package io.tamada.pg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.Signal;
+import io.tamada.testkit.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Servers that lock the agent out, accept nobody, or can't finish a checkpoint, a shutdown or a
+/// promotion.
+@Tag("integration")
+@Tag("full")
+class BlockedServerTest extends ServerFixture {
+
+    private static final Map<String, ?> CHECKED_OFTEN = Map.of("primary_start_timeout", 10);
+    private static final String CHECKPOINTER =
+            "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
+    private static final String CHECKPOINTS =
+            "SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'";
+
+    private TestServer checked(Map<String, ?> settings) {
+        TestServer server = server("one", settings);
+        server.bootstrap();
+        server.configure(CHECKED_OFTEN);
+        server.primary();
+        return server;
+    }
+
+    private static OsProcess postmaster(TestServer server) {
+        return Objects.requireNonNull(OsProcess.of(server.postmasterPid()));
+    }
+
+    private static void promote(TestServer standby) {
+        standby.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+    }
+
+    @Test
+    void aHungPostmasterIsNoticedThoughTheSessionWorks() {
+        TestServer one = checked(Map.of());
+
+        postmaster(one).signal(Signal.STOP);
+        one.awaitConnections(Cause.NOT_ACCEPTING);
+        assertThat(one.look()).isInstanceOf(LocalPostgres.Primary.class);
+
+        postmaster(one).signal(Signal.CONT);
+        one.awaitConnections(null);
+    }
+
+    @Test
+    void aServerWhoseBackendsCanNotStartAcceptsNobody() {
+        TestServer one = checked(Map.of());
+
+        one.sql("ALTER DATABASE postgres SET session_preload_libraries = 'missing'");
+
+        one.awaitConnections(Cause.NOT_ACCEPTING);
+    }
+
+    @Test
+    void aDeletedSocketFileIsOnlyTheAgentsTrouble() throws IOException {
+        TestServer one = checked(Map.of("use_unix_socket", true));
+
+        Files.delete(folder.resolve(".s.PGSQL." + one.port));
+
+        one.awaitConnections(Cause.MONITORING_FAILS);
+    }
+
+    @Test
+    void aRuleThatLocksTheAgentOutIsTakenBackWithoutALogin() {
+        TestServer one = checked(Map.of());
+        Object good = one.section.put("pg_hba", List.of("host all all all reject"));
+        one.manager.settings(one.settings());
+        one.configure(CHECKED_OFTEN);
+        one.awaitConnections(Cause.LOGIN_REFUSED);
+        one.section.put("pg_hba", good);
+        one.restartAgent();
+
+        one.apply(new PostgresOrder.Configure(ClusterSettings.DEFAULT));
+
+        one.await("the login", s -> s instanceof LocalPostgres.Primary);
+    }
+
+    @Test
+    void oneCheckpointIsInFlightAndOneThatTimesOutIsCancelled() throws InterruptedException {
+        TestServer one = checked(Map.of());
+        one.process(CHECKPOINTER).signal(Signal.STOP);
+
+        assertThat(Checkpoint.run(one.site().local(), Duration.ofSeconds(1), () -> false))
+                .isFalse();
+        TestServer.awaitTrue("the cancellation", () -> one.sql(CHECKPOINTS).equals("0"));
+
+        TestServer.awaitTrue(
+                "the alarm",
+                () -> {
+                    one.apply(new PostgresOrder.StartCheckpoint());
+                    return one.manager.problems().toString().contains("makes no progress");
+                });
+        assertThat(one.sql(CHECKPOINTS)).isEqualTo("1");
+    }
+
+    @Test
+    void aShutdownThatAFrozenSessionBlocksBecomesImmediate() throws SQLException {
+        TestServer one = checked(Map.of("pg_ctl_timeout", 5));
+        try (Connection client = one.connect(one.settings().superuser)) {
+            one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()")).signal(Signal.STOP);
+
+            one.succeed(FAST);
+        }
+
+        assertThat(one.stopped().control()).isNotNull().extracting(ControlData::shutdown).isNull();
+    }
+
+    @Test
+    void aFrozenStandbyDoesNotHoldUpTheShutdown() {
+        TestServer one =
+                server("one", Map.of("parameters", parameters(Map.of("wal_sender_timeout", 0))));
+        TestServer two = server("two");
+        one.bootstrap(two);
+        two.process("SELECT pid FROM pg_stat_wal_receiver").signal(Signal.STOP);
+
+        one.succeed(FAST);
+
+        assertThat(one.stopped().control())
+                .isNotNull()
+                .extracting(ControlData::shutdown)
+                .isNotNull();
+    }
+
+    @Test
+    void aQueryOnTheStandbyDoesNotHoldUpThePromotion() throws SQLException {
+        TestServer one = server("one");
+        TestServer two =
+                server(
+                        "two",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "max_standby_streaming_delay",
+                                                -1,
+                                                "max_standby_archive_delay",
+                                                -1))));
+        one.bootstrap();
+        one.sql("CREATE TABLE public.t (x int)");
+        two.cloneAndStart(one);
+        try (Connection reader = two.connect(two.settings().superuser)) {
+            Sql.execute(reader, "BEGIN; SELECT FROM public.t");
+            one.sql("DROP TABLE public.t");
+            TestServer.awaitTrue(
+                    "the conflict",
+                    () -> two.sql("SELECT count(*) FROM pg_locks WHERE NOT granted").equals("1"));
+
+            promote(two);
+        }
+
+        assertThat(two.sql("SELECT to_regclass('public.t') IS NULL")).isEqualTo("t");
+    }
+
+    @Test
+    void aStalledPromotionIsMeasured() {
+        TestServer one = server("one");
+        TestServer two = server("two");
+        one.bootstrap(two);
+        OsProcess startup =
+                two.process("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
+        startup.signal(Signal.STOP);
+        CompletableFuture<Void> promotion = CompletableFuture.runAsync(() -> promote(two));
+
+        two.await(
+                "the stall",
+                _ -> {
+                    ServerHealth.Progress progress = two.manager.health().progress();
+                    return progress != null && progress.stalled().toSeconds() >= 3;
+                });
+
+        startup.signal(Signal.CONT);
+        promotion.join();
+    }
+
+    @Test
+    void aRecoveryThatMakesProgressOutlastsItsTimeout() throws IOException {
+        Path busy = Files.createFile(folder.resolve("busy"));
+        Path started = folder.resolve("started");
+        String copies =
+                "touch %s; while test -e %s; do head -c 1000000 /dev/zero >/dev/null; sleep 0.1; done"
+                        .formatted(started, busy);
+        TestServer one = server("one");
+        TestServer two =
+                server("two", Map.of("recovery_conf", Map.of("recovery_end_command", copies)));
+        one.bootstrap(two);
+        CompletableFuture<TaskResult> promotion =
+                CompletableFuture.supplyAsync(() ->
+                        two.run(new PostgresTask.Promote(Leases.held(), Duration.ofSeconds(3))));
+        TestServer.awaitTrue("the command", () -> Files.exists(started));
+
+        Eventually.holdsFor(
+                "the promotion goes on", Duration.ofSeconds(6), () -> !promotion.isDone());
+
+        Files.delete(busy);
+        assertThat(promotion.join().succeeded()).isTrue();
+    }
+}

@@ -1,0 +1,65 @@
+package io.tamada.simulator;
+
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.RelayedPostgres;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Engines that stop a healthy server, or wait for ever.
+final class WaitingMutants {
+
+    private WaitingMutants() {}
+
+    static List<Variant> all() {
+        return List.of(
+                new Misinformed(
+                        "refused-login-is-a-hang",
+                        "a server that the agent can't log in to counts as hung",
+                        health ->
+                                new ServerHealth(
+                                        asHang(health.connections()),
+                                        health.progress(),
+                                        null,
+                                        false)),
+                new Misinformed(
+                        "hung-postmaster-unseen",
+                        "a server is healthy while the old session works",
+                        health -> new ServerHealth(null, health.progress(), null, false)),
+                new Misinformed(
+                        "missing-stream-unreported",
+                        "a standby without WAL is taken for a delayed one",
+                        health ->
+                                new ServerHealth(
+                                        health.connections(), health.progress(), null, true)),
+                PolicyMutant.holding(
+                        "smart-shutdown-waited-for",
+                        "a shutdown that somebody else began is left alone",
+                        (_, d) -> d.rule() == Rule.COMPLETE_SHUTDOWN));
+    }
+
+    private static ServerHealth.@Nullable ConnectionFailure asHang(
+            ServerHealth.@Nullable ConnectionFailure failure) {
+        return failure == null
+                ? null
+                : new ServerHealth.ConnectionFailure(
+                        Cause.NOT_ACCEPTING, failure.detail(), failure.elapsed());
+    }
+
+    /// An engine that is told something else about its server's health.
+    record Misinformed(String name, String sentence, UnaryOperator<ServerHealth> lie)
+            implements Variant {
+        @Override
+        public PostgresControl postgres(PostgresControl server) {
+            return new RelayedPostgres(server) {
+                @Override
+                public ServerHealth health() {
+                    return lie.apply(super.health());
+                }
+            };
+        }
+    }
+}

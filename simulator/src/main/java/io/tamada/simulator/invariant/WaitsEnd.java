@@ -1,0 +1,85 @@
+package io.tamada.simulator.invariant;
+
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.simulator.world.AgentProcess;
+import io.tamada.simulator.world.Machine;
+import io.tamada.simulator.world.Obstruction;
+import io.tamada.simulator.world.PostgresServer;
+import java.util.HashMap;
+import java.util.Map;
+
+/// A member that neither leads as a primary nor streams does some work, or raises an alarm. A
+/// postmaster that hangs or never finishes its shutdown is ended: design invariant 10.
+public final class WaitsEnd extends Watching {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long EVERY = 5 * SECOND;
+    private static final long SILENCE_MAX = 120 * SECOND;
+
+    /// For stopping a server, and for an engine that a slow network keeps busy.
+    private static final long SLACK = 60 * SECOND;
+
+    private final Map<Machine, Watch> watches = new HashMap<>();
+
+    /// Since when this agent has waited without an alarm, and since when its server has been stuck.
+    private record Watch(AgentProcess agent, long silentSince, long stuckSince) {}
+
+    public WaitsEnd(Judgement judgement) {
+        super(judgement);
+        world().scheduler().in(EVERY, this::look);
+    }
+
+    private void look() {
+        world().machines().forEach(this::look);
+        world().scheduler().in(EVERY, this::look);
+    }
+
+    private void look(Machine machine) {
+        AgentProcess agent = machine.agent();
+        HaNode node = agent == null ? null : agent.node();
+        Watch before = watches.remove(machine);
+        if (agent == null
+                || node == null
+                || agent.process().isFrozen()
+                || node.status().settings().paused()) {
+            return;
+        }
+        HaStatus status = node.status();
+        long now = world().scheduler().nowNanos();
+        boolean same = before != null && before.agent().equals(agent);
+        Watch watch =
+                new Watch(
+                        agent,
+                        same && waitsSilently(status) ? before.silentSince() : now,
+                        same && isStuck(machine.postgres(), status) ? before.stuckSince() : now);
+        if (now - watch.silentSince() > SILENCE_MAX) {
+            violated(machine.name() + " waits without an alarm: " + status.decision());
+        } else if (now - watch.stuckSince()
+                > status.settings()
+                                .primaryStartTimeout()
+                                .plus(status.settings().timings().ttl())
+                                .toNanos()
+                        + SLACK) {
+            violated(machine.name() + " leaves its server stuck: " + status.decision());
+        } else {
+            watches.put(machine, watch);
+        }
+    }
+
+    private static boolean waitsSilently(HaStatus status) {
+        boolean well =
+                status.postgres() instanceof LocalPostgres.Primary
+                        || (status.postgres() instanceof LocalPostgres.Standby s
+                                && s.isStreaming());
+        return !well && status.task() == null && status.alarm() == null && status.view() != null;
+    }
+
+    private static boolean isStuck(PostgresServer server, HaStatus status) {
+        return status.storeReachable()
+                && status.task() == null
+                && (server.has(Obstruction.POSTMASTER_HANGS)
+                        || server.phase() == PostgresServer.Phase.STOPPING);
+    }
+}
