@@ -337,7 +337,10 @@ class CheckedBeliefsTest {
             s.startAgent("b");
             s.await("the bootstrap of b", () -> "b".equals(s.leaseHolder()));
 
-            assertThat(s.recovers() && s.postgres("a").isStreaming())
+            s.heal();
+            s.passTtls(3);
+
+            assertThat(s.postgres("a").isStreaming())
                     .as(variant.name())
                     .isEqualTo(variant.equals(Variant.PRODUCTION));
         }

@@ -15,6 +15,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.Fault.Direction;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -207,6 +208,7 @@ class FailsafeMembershipTest {
         Scenario s = cluster(variant, true, "a", "b", "c");
         loseDcsAfterListing(s, "c");
         s.awaitDecision("a", Rule.LEADS_BY_CONSENT);
+        s.pass(Duration.ofSeconds(10));
         s.awaitSamePosition("a", "b", "c");
         s.happens(new Fault.CutFromPeers("a"));
         s.await("the lease to expire", () -> s.leaseHolder() == null);

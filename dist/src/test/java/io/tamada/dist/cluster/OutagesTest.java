@@ -227,7 +227,8 @@ class OutagesTest {
         Cluster cluster = clusters.in(folder).members(1).start();
         Member primary = cluster.awaitPrimary();
         String started = primary.startTime();
-        clusters.closing(primary.connect("postgres"));
+        Connection idle = primary.connect("postgres");
+        clusters.closing(() -> idle.abort(Runnable::run));
 
         primary.postmaster().orElseThrow().destroy();
 

@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,6 +66,15 @@ public record MemberStatus(
     /// The key of what [#dataTimeline] returns.
     public static final String DATA_TIMELINE = "data_timeline";
 
+    /// The key of what [#leaseRenewal] returns.
+    public static final String LEASE_RENEWAL = "lease_renewal";
+
+    /// The key of what [#leaseTtl] returns, in milliseconds.
+    public static final String LEASE_TTL = "lease_ttl_ms";
+
+    /// The key of what [#waitsForLease] returns.
+    public static final String WAITS_FOR_LEASE = "waits_for_lease";
+
     /// How the alarm of a demoted cluster begins whose last WAL is not in the archive.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
@@ -95,6 +105,23 @@ public record MemberStatus(
     public @Nullable Timeline dataTimeline() {
         long value = Values.integer(extra.at(DATA_TIMELINE)).orElse(0);
         return value > 0 && value <= Integer.MAX_VALUE ? Timeline.of((int) value) : null;
+    }
+
+    /// A text that changes with every renewal of the leader lease. Null when the member does not
+    /// act on a lease, or does not say.
+    public @Nullable String leaseRenewal() {
+        return extra.at(LEASE_RENEWAL) instanceof String text ? text : null;
+    }
+
+    /// For how long that renewal was granted; zero when the member does not say.
+    public Duration leaseTtl() {
+        return Duration.ofMillis(
+                Math.clamp(Values.integer(extra.at(LEASE_TTL)).orElse(0), 0, Integer.MAX_VALUE));
+    }
+
+    /// Whether the member waits for a lease to run out when the leader key vanishes early.
+    public boolean waitsForLease() {
+        return Boolean.TRUE.equals(extra.at(WAITS_FOR_LEASE));
     }
 
     /// Whether the WAL that the member needs next is gone at its source.

@@ -109,6 +109,7 @@ final class Deliberation {
     }
 
     Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
+        memory.graceUntilNanos = 0;
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
     }
 
@@ -166,14 +167,18 @@ final class Deliberation {
         return lease == null ? null : lease.remainingAt(seen.now());
     }
 
-    /// How long this member may accept writes, by its lease or by the others' consent; null when it
-    /// has neither.
+    /// How long this member may accept writes, by its lease, by the others' consent, or because
+    /// they wait for a lease whose key has vanished; null when it may not.
     @Nullable Duration entitledFor() {
         Duration lease = leaseLeft();
-        if (memory.consentUntilNanos == 0) {
+        long until =
+                memory.consentUntilNanos != 0
+                        ? memory.consentUntilNanos
+                        : lease == null ? memory.graceUntilNanos : 0;
+        if (until == 0) {
             return lease;
         }
-        Duration consent = Duration.ofNanos(memory.consentUntilNanos - seen.now());
+        Duration consent = Duration.ofNanos(until - seen.now());
         return lease != null && lease.compareTo(consent) > 0 ? lease : consent;
     }
 

@@ -91,6 +91,10 @@ final class ElectionRules {
         if (d.paused()) {
             return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
         }
+        Decision again = foreign ? null : VanishedLease.tryAgain(d);
+        if (again != null) {
+            return again;
+        }
         d.memory.rewind = new RewindState.Check();
         return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
     }
@@ -103,6 +107,10 @@ final class ElectionRules {
         Decision out = outOfRace(d, view, request);
         if (out != null) {
             return out;
+        }
+        Decision vanished = VanishedLease.await(d, view, request);
+        if (vanished != null) {
+            return vanished;
         }
         Decision givenUp = giveUpRequest(d, view);
         if (givenUp != null) {

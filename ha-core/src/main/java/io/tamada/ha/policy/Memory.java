@@ -73,6 +73,9 @@ import org.jspecify.annotations.Nullable;
 /// @param syncBeforeClaim the `/sync` key that this member replaced in order to promote; null once
 ///   it has accepted writes
 /// @param gaveWayNanos when it last gave up a stalled promotion; null for never
+/// @param heartbeat the other leader's last renewal of its lease; null when it publishes none
+/// @param graceUntilNanos this primary may go on until then if its key vanishes, because all other
+///   members wait that long; 0 for never
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -115,7 +118,9 @@ public record Memory(
         @Nullable Long stoppingSinceNanos,
         StreamMemory stream,
         @Nullable SyncState syncBeforeClaim,
-        @Nullable Long gaveWayNanos) {
+        @Nullable Long gaveWayNanos,
+        @Nullable Heartbeat heartbeat,
+        long graceUntilNanos) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -191,6 +196,8 @@ public record Memory(
         d.stream = stream;
         d.syncBeforeClaim = syncBeforeClaim;
         d.gaveWayNanos = gaveWayNanos;
+        d.heartbeat = heartbeat;
+        d.graceUntilNanos = graceUntilNanos;
         return d;
     }
 
@@ -249,6 +256,10 @@ public record Memory(
 
         @Nullable Long gaveWayNanos;
 
+        @Nullable Heartbeat heartbeat;
+
+        long graceUntilNanos;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -292,7 +303,9 @@ public record Memory(
                     stoppingSinceNanos,
                     stream,
                     syncBeforeClaim,
-                    gaveWayNanos);
+                    gaveWayNanos,
+                    heartbeat,
+                    graceUntilNanos);
         }
     }
 }

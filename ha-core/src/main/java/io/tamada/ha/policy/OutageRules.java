@@ -32,6 +32,7 @@ final class OutageRules {
         if (!writable) {
             // It was given to a primary, and there is none any more.
             d.memory.consentUntilNanos = 0;
+            d.memory.graceUntilNanos = 0;
         }
         if (d.paused() || !writable) {
             Decision readOnly = d.paused() ? null : serveReads(d);
@@ -108,6 +109,7 @@ final class OutageRules {
         Duration left = d.entitledFor();
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
+                && (d.seen.lease() != null || d.memory.consentUntilNanos != 0)
                 && !(d.seen.postgres() instanceof LocalPostgres.Standby)
                 && !stopsForSilence(d)
                 && left != null

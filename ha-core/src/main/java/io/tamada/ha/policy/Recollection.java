@@ -24,6 +24,7 @@ final class Recollection {
         if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
             OutdatedDcs.remember(d, view);
             LeaseVerification.remember(d, view);
+            VanishedLease.remember(d, view);
             if (!view.isLeaderless()) {
                 if (d.memory.lastHealthy == null) {
                     restarted(d, view);

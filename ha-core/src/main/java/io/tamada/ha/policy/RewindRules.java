@@ -17,6 +17,8 @@ final class RewindRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
+    private static final Duration PROMOTION = Duration.ofSeconds(15);
+
     private RewindRules() {}
 
     /// @return null when nothing stands in the way of following
@@ -80,12 +82,15 @@ final class RewindRules {
         return null;
     }
 
-    /// A stopped server waits, since it would have to be stopped again to be rewound; a running one
-    /// goes on meanwhile.
+    /// A stopped server waits for a while, since it would have to be stopped again to be rewound.
+    /// Then it starts without a source: it serves reads, and can take over if the promotion fails.
     private static @Nullable Decision waitForLeader(Deliberation d) {
         String problem = "the leader does not run as a primary yet";
         d.because("whether the data has diverged is not known: " + problem);
-        return d.seen.postgres().isUp() ? null : d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, problem);
+        Long since = d.memory.waitingSinceNanos;
+        return d.seen.postgres().isUp() || (since != null && d.longAgo(since, PROMOTION))
+                ? null
+                : d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, problem);
     }
 
     static boolean canAnswer(ClusterView view, Upstream source) {

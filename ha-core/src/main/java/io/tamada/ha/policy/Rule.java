@@ -156,6 +156,12 @@ public enum Rule {
             Topic.NOBODY_LEADS, "demoted self: my timeline %s is behind the cluster's %s"),
     RETAKE_LEASE(
             Topic.NOBODY_LEADS, "nobody leads and this is a running primary: asking for the lease"),
+    RETAKE_LEASE_AGAIN(
+            Topic.NOBODY_LEADS,
+            "the leader key has vanished; the others wait for my lease to run out, so I keep trying to take it back"),
+    WAIT_FOR_LEASE_END(
+            Topic.NOBODY_LEADS,
+            "the leader key has vanished early: waiting until the lease of %s has run out or it has stopped"),
     PRIMARY_WITHOUT_LEASE_IN_PAUSE(Topic.NOBODY_LEADS, "continue to run as primary without lock"),
     RACE_AFTER_FAILED_PROMOTE(
             Topic.NOBODY_LEADS, "not racing for a while after a failed promotion"),

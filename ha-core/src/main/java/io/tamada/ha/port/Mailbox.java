@@ -13,7 +13,7 @@ public interface Mailbox {
     /// @return why it woke; empty when time was up
     Set<WakeReason> await(long untilNanos) throws InterruptedException;
 
-    /// Why the loop is woken: for the log only.
+    /// Why the loop is woken: for the log, and to tell a routine look from others.
     enum WakeReason {
         STORE_CHANGED,
         POSTGRES_CHANGED,
@@ -22,6 +22,8 @@ public interface Mailbox {
         RELOAD,
         LEASE,
         FAILSAFE,
-        SHUTDOWN
+        SHUTDOWN,
+        /// The leader has renewed its lease; nothing else has happened.
+        HEARTBEAT
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.RecordedDecision;
+import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.model.MemberSettings;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,9 @@ public final class Engine {
     private final HaLoop loop;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     private final AtomicLong newsOfMembersAt;
+
+    /// The next change of a member key is this leader's own renewal.
+    private final AtomicBoolean ownHeartbeat = new AtomicBoolean();
 
     private volatile long lastTurnNanos;
     private volatile Threads.@Nullable Running loopThread;
@@ -90,6 +95,20 @@ public final class Engine {
                             @Override
                             public long consentUntilNanos() {
                                 return observer.consentUntilNanos();
+                            }
+
+                            @Override
+                            public long graceUntilNanos() {
+                                return observer.graceUntilNanos();
+                            }
+
+                            @Override
+                            public void renewed() {
+                                if (world.store().capabilities().expiry()
+                                        == DcsCapabilities.Expiry.STORE) {
+                                    ownHeartbeat.set(true);
+                                    world.mailbox().post(WakeReason.HEARTBEAT);
+                                }
                             }
 
                             @Override
@@ -208,7 +227,10 @@ public final class Engine {
                 long now = world.time().nanos();
                 long last = newsOfMembersAt.get();
                 boolean leads = world.keeper().current() != null;
-                if (leads
+                if (!leads && observer.expectsHeartbeat(now)) {
+                    world.mailbox().post(WakeReason.HEARTBEAT);
+                } else if (leads
+                        && !ownHeartbeat.getAndSet(false)
                         && now - last > NEWS_OF_MEMBERS_NANOS
                         && newsOfMembersAt.compareAndSet(last, now)) {
                     world.mailbox().post(WakeReason.STORE_CHANGED);

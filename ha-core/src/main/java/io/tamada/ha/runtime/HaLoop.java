@@ -74,7 +74,7 @@ final class HaLoop {
         // Should this turn break, the next one is due at once.
         nextLook = world.time().nanos();
         board.turnBegins();
-        observer.newTurn(why.isEmpty());
+        observer.newTurn(why.isEmpty() || why.equals(Set.of(WakeReason.HEARTBEAT)));
         watch.turnBegins();
         Evidence evidence = Evidence.NONE;
         for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -87,7 +87,7 @@ final class HaLoop {
             }
             memory = step.memory();
             watch.decided();
-            observer.consentedUntil(memory.consentUntilNanos());
+            observer.remember(memory);
             guardDuty.consented(memory);
             if (seen.task() instanceof TaskView.Ended ended) {
                 tasks.forget(ended);

@@ -40,6 +40,14 @@ final class LeaseRenewer {
         /// The others let this member lead without the store until then; 0 for never.
         long consentUntilNanos();
 
+        /// The others wait until then if the leader key vanishes; 0 for never.
+        default long graceUntilNanos() {
+            return 0;
+        }
+
+        /// The lease was renewed, which the others have to see.
+        default void renewed() {}
+
         Duration ttl();
     }
 
@@ -122,6 +130,10 @@ final class LeaseRenewer {
         boolean refused = keeper.wasRefused();
         long consent = loop.consentUntilNanos();
         boolean consented = !refused && consent != 0 && consent - now > 0;
+        long grace = loop.graceUntilNanos();
+        if (!consented && grace != 0 && grace - now > 0) {
+            return grace;
+        }
         Long before = end;
         boolean counts = before != null && (refused || before - now <= 0);
         return consented ? Long.valueOf(consent) : counts ? before : null;
@@ -140,6 +152,7 @@ final class LeaseRenewer {
                 HeldLease renewed = keeper.current();
                 if (renewed != null) {
                     publish(renewed);
+                    loop.renewed();
                 }
                 yield keeper.renewalDueNanos();
             }

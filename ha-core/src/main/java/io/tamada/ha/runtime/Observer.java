@@ -9,6 +9,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Evidence;
+import io.tamada.ha.policy.Heartbeat;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
@@ -38,6 +39,8 @@ final class Observer {
 
     private boolean confirmed;
     private volatile long consentUntilNanos;
+    private volatile long graceUntilNanos;
+    private volatile @Nullable Heartbeat heartbeat;
 
     private ConfigDocument ownConfig;
     private volatile ClusterSettings settings;
@@ -168,9 +171,22 @@ final class Observer {
         }
     }
 
-    /// The others let this member lead without the store until then; 0 for never.
-    void consentedUntil(long nanos) {
-        consentUntilNanos = nanos;
+    /// Takes over what other threads need of the policy's memory.
+    void remember(Memory memory) {
+        consentUntilNanos = memory.consentUntilNanos();
+        graceUntilNanos = memory.graceUntilNanos();
+        heartbeat = memory.heartbeat();
+    }
+
+    /// The others wait until then if the leader key vanishes; 0 for never.
+    long graceUntilNanos() {
+        return graceUntilNanos;
+    }
+
+    /// Whether a change of a member key may be the leader's next renewal, which has to be timed.
+    boolean expectsHeartbeat(long now) {
+        Heartbeat last = heartbeat;
+        return last != null && now - last.nextNanos() >= 0;
     }
 
     long consentUntilNanos() {
@@ -183,7 +199,8 @@ final class Observer {
         HeldLease lease = world.keeper().current();
         long consent = consentUntilNanos;
         if (lease == null) {
-            return consent == 0 ? null : Long.valueOf(consent);
+            long until = consent != 0 ? consent : graceUntilNanos;
+            return until == 0 ? null : Long.valueOf(until);
         }
         return edgeNanos(lease, consent);
     }

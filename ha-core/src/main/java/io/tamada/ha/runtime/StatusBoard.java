@@ -4,6 +4,7 @@ import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
+import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -24,8 +25,10 @@ import io.tamada.ha.policy.DuplicateName;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
+import io.tamada.ha.policy.SteppingDown;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.VanishedLease;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
@@ -67,6 +70,7 @@ final class StatusBoard {
     private volatile long turnPublished;
     private volatile HaStatus status;
     private HaStatus told;
+    private @Nullable HeldLease lastLease;
     private final Alarms alarms = new Alarms();
 
     StatusBoard(World world, Observer observer, TaskSlot tasks, Journal journal, String software) {
@@ -339,6 +343,14 @@ final class StatusBoard {
         if (timeline != null && aboutToRun) {
             own.put(MemberStatus.DATA_TIMELINE, timeline.value());
         }
+        if (VanishedLease.isPublished(seen)) {
+            own.put(MemberStatus.WAITS_FOR_LEASE, true);
+            HeldLease lease = leaseActedOn(seen, memory);
+            if (lease != null) {
+                own.put(MemberStatus.LEASE_RENEWAL, Long.toHexString(lease.edgeNanos()));
+                own.put(MemberStatus.LEASE_TTL, lease.grant().ttl().toMillis());
+            }
+        }
         if (seen.missingWal() != null) {
             own.put(MemberStatus.MISSING_WAL, true);
         }
@@ -346,6 +358,16 @@ final class StatusBoard {
             own.put(MemberStatus.PROGRESS, now.taskDetail());
         }
         return ConfigDocument.of(own);
+    }
+
+    /// A lease that was lost counts until the server has stopped. One that was released does not.
+    private @Nullable HeldLease leaseActedOn(Observation seen, Memory memory) {
+        SteppingDown down = memory.steppingDown();
+        boolean over =
+                !seen.postgres().mayAcceptWrites()
+                        || (down != null && down.releasedAtNanos() != null);
+        lastLease = seen.lease() != null || over ? seen.lease() : lastLease;
+        return lastLease;
     }
 
     private static @Nullable Lsn known(Lsn position) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.port.PostgresTask;
@@ -187,5 +188,13 @@ class ServerHealthRulesTest {
 
         assertThat(Waits.alarm(member.observation(), step))
                 .contains("no leader", "not allowed to promote", "tamadactl failover");
+    }
+
+    @Test
+    void the_old_primary_starts_as_a_standby_when_its_successor_is_not_promoted() {
+        Given old = given().member("b", m -> m.role(MemberRole.REPLICA)).down(Given.shutDown());
+        old.turn().holds(Rule.DIVERGENCE_UNKNOWN);
+
+        old.later(Duration.ofSeconds(15)).turn().ends(Rule.START_STANDBY);
     }
 }

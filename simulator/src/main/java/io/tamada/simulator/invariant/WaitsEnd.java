@@ -48,12 +48,15 @@ public final class WaitsEnd extends Watching {
         }
         HaStatus status = node.status();
         long now = world().scheduler().nowNanos();
-        boolean same = before != null && before.agent().equals(agent);
+        Watch last =
+                before != null && before.agent().equals(agent)
+                        ? before
+                        : new Watch(agent, now, now);
         Watch watch =
                 new Watch(
                         agent,
-                        same && waitsSilently(status) ? before.silentSince() : now,
-                        same && isStuck(machine.postgres(), status) ? before.stuckSince() : now);
+                        waitsSilently(status) ? last.silentSince() : now,
+                        isStuck(machine.postgres(), status) ? last.stuckSince() : now);
         if (now - watch.silentSince() > SILENCE_MAX) {
             violated(machine.name() + " waits without an alarm: " + status.decision());
         } else if (now - watch.stuckSince()

@@ -226,7 +226,16 @@ final class PostgresTasks {
         }
         server.promote();
         try {
-            awaitServer(() -> server.phase() != Phase.PROMOTING, limit(promote.timeout()));
+            // The timeout counts only while it makes no progress.
+            boolean goesOn = true;
+            while (goesOn) {
+                goesOn =
+                        !awaitServer(
+                                        () -> server.phase() != Phase.PROMOTING,
+                                        limit(promote.timeout()))
+                                && !server.isHung()
+                                && !server.has(Obstruction.PROMOTION_HANGS);
+            }
         } catch (InterruptedException e) {
             // The order can't be taken back.
             server.stopImmediately();

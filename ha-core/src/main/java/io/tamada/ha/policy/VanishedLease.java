@@ -1,0 +1,139 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A leader key can vanish before its lease has run out: it is deleted, its lease is revoked, or
+/// its session is ended. The holder may not know, and goes on accepting writes.
+///
+/// So the holder publishes each renewal in its member key, and candidates wait until the last one
+/// must have run out, unless the holder says that it has stopped. After an expiry that time is
+/// already over.
+public final class VanishedLease {
+
+    private static final Duration SOON = Duration.ofMillis(100);
+
+    private VanishedLease() {}
+
+    static void remember(Deliberation d, ClusterView view) {
+        d.memory.heartbeat = heartbeat(d, view);
+        HeldLease lease = d.seen.lease();
+        if (lease != null) {
+            if (view.leader().isHeldBy(d.me())) {
+                d.memory.graceUntilNanos =
+                        isPublished(d.seen)
+                                        && allOthersWait(d, view)
+                                        && d.memory.steppingDown == null
+                                ? lease.edgeNanos()
+                                : 0;
+            }
+        } else if (d.anotherLeads(view) || d.memory.steppingDown != null) {
+            d.memory.graceUntilNanos = 0;
+        }
+        if (!d.seen.postgres().mayAcceptWrites() || d.memory.graceUntilNanos - d.seen.now() <= 0) {
+            d.memory.graceUntilNanos = 0;
+        }
+    }
+
+    /// Where each member counts the ttl for itself, no lease can end early.
+    public static boolean isPublished(Observation seen) {
+        return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
+    }
+
+    /// Patroni and earlier releases take a free key at once.
+    private static boolean allOthersWait(Deliberation d, ClusterView view) {
+        return Stream.concat(
+                        view.members().keySet().stream(),
+                        view.failsafe().value().members().keySet().stream())
+                .filter(name -> !name.equals(d.me()))
+                .map(view::member)
+                .allMatch(member -> member != null && member.waitsForLease());
+    }
+
+    private static @Nullable Heartbeat heartbeat(Deliberation d, ClusterView view) {
+        Heartbeat last = d.memory.heartbeat;
+        long now = d.seen.now();
+        MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
+        if (holder == null || holder.equals(d.me())) {
+            return null;
+        }
+        MemberStatus member = view.member(holder);
+        Heartbeat known = last != null && last.holder().equals(holder) ? last : null;
+        if (member != null) {
+            String renewal = member.leaseRenewal();
+            if (renewal == null) {
+                return null;
+            }
+            if (known == null || !known.renewal().equals(renewal)) {
+                known = new Heartbeat(holder, renewal, member.leaseTtl(), now, now, null);
+            }
+        }
+        if (known == null) {
+            return null;
+        }
+        return view.isLeaderless()
+                ? new Heartbeat(
+                        holder,
+                        known.renewal(),
+                        known.ttl(),
+                        known.firstSeenNanos(),
+                        known.lastSeenNanos(),
+                        Objects.requireNonNullElse(known.vanishedNanos(), now))
+                : new Heartbeat(
+                        holder, known.renewal(), known.ttl(), known.firstSeenNanos(), now, null);
+    }
+
+    /// For a candidate, before it stops its WAL receiver: the holder's commits may be waiting for
+    /// it.
+    ///
+    /// @return null when the election may begin
+    static @Nullable Decision await(
+            Deliberation d, ClusterView view, @Nullable FailoverRequest request) {
+        Heartbeat last = d.memory.heartbeat;
+        if (last == null) {
+            return null;
+        }
+        MemberStatus holder = view.member(last.holder());
+        boolean handsOver = request != null && holder != null && !holder.isRunning();
+        Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
+        if (handsOver || !left.isPositive()) {
+            return null;
+        }
+        // The timeouts of the election count from its start.
+        d.memory.backoffSinceNanos = d.seen.now();
+        return d.holdFor(
+                Deliberation.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
+                Rule.WAIT_FOR_LEASE_END,
+                last.holder());
+    }
+
+    /// When the holder's guard has stopped its server at the latest.
+    private static long endNanos(Deliberation d, Heartbeat last) {
+        long vanished = Objects.requireNonNullElse(last.vanishedNanos(), d.seen.now());
+        long margin = LeaseMargins.stop(last.ttl()).toNanos();
+        long overdue = vanished - last.nextNanos();
+        // A renewal may have been missed: it was due just then, or this member was not looking.
+        boolean justDue = overdue >= 0 && overdue < last.ttl().toNanos() / 4;
+        boolean blind = vanished - last.lastSeenNanos() > d.loopWait().toNanos() + margin;
+        return (justDue || blind ? vanished : last.firstSeenNanos())
+                + last.ttl().minus(LeaseMargins.GUARD).toNanos();
+    }
+
+    /// For a primary that has just failed to take its key back.
+    ///
+    /// @return null when it has to stop
+    static @Nullable Decision tryAgain(Deliberation d) {
+        long until = d.memory.graceUntilNanos;
+        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos()
+                ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)
+                : null;
+    }
+}

@@ -1,0 +1,83 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class VanishedLeaseRulesTest {
+
+    private static final ConfigDocument WAITS =
+            ConfigDocument.of(Map.of(MemberStatus.WAITS_FOR_LEASE, true));
+
+    /// This standby has just seen a renewal by `b`, whose keys then vanish.
+    private static Given candidate() {
+        Given member =
+                given().peer("c", standbyAt(1000))
+                        .member(
+                                "b",
+                                m ->
+                                        m.extra(
+                                                ConfigDocument.of(
+                                                        Map.of(
+                                                                MemberStatus.LEASE_RENEWAL,
+                                                                "1",
+                                                                MemberStatus.LEASE_TTL,
+                                                                30_000))));
+        member.turn();
+        return member.nobodyLeads().store(v -> v.withoutMember(Given.B));
+    }
+
+    private static Given holder(ConfigDocument ofC) {
+        Given holder =
+                given().iLead()
+                        .primary()
+                        .member("b", m -> m.extra(WAITS))
+                        .member("c", m -> m.extra(ofC));
+        holder.turn();
+        return holder.leaseRefused().leader(null).deniesLease(Rule.RETAKE_LEASE);
+    }
+
+    @Test
+    void a_candidate_waits_until_the_last_renewal_has_run_out() {
+        Given candidate = candidate();
+        candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
+
+        candidate.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_candidate_that_may_have_missed_a_renewal_counts_from_the_loss_of_the_key() {
+        for (int second : List.of(10, 60)) {
+            Given candidate = candidate().later(Duration.ofSeconds(second));
+            candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+
+            candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
+        }
+    }
+
+    @Test
+    void the_wait_ends_when_the_holder_says_that_it_has_stopped() {
+        candidate().member("b", m -> m.state(PostgresState.STOPPED)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void the_holder_keeps_trying_while_the_others_wait() {
+        Given holder = holder(WAITS);
+        holder.turn().holds(Rule.RETAKE_LEASE_AGAIN);
+
+        holder.later(Duration.ofSeconds(25)).turn().fences(Rule.FENCE_WITHOUT_LEASE);
+    }
+
+    @Test
+    void beside_a_member_that_does_not_wait_the_holder_stops_at_once() {
+        holder(ConfigDocument.EMPTY).turn().fences(Rule.FENCE_WITHOUT_LEASE);
+    }
+}
