@@ -15,7 +15,6 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.Fault.Direction;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -208,7 +207,7 @@ class FailsafeMembershipTest {
         Scenario s = cluster(variant, true, "a", "b", "c");
         loseDcsAfterListing(s, "c");
         s.awaitDecision("a", Rule.LEADS_BY_CONSENT);
-        s.pass(Duration.ofSeconds(10));
+        s.awaitDecision("a", Rule.LEADS_BY_CONSENT);
         s.awaitSamePosition("a", "b", "c");
         s.happens(new Fault.CutFromPeers("a"));
         s.await("the lease to expire", () -> s.leaseHolder() == null);

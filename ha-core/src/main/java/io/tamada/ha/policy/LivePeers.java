@@ -42,9 +42,9 @@ final class LivePeers {
             Set<MemberName> rivals) {
         Set<MemberName> awaited = new TreeSet<>();
         if (!ElectionRules.raceLasts(d, d.startTimeout())) {
-            unanswered(d, view, peers)
-                    .map(MemberStatus::name)
-                    .filter(rivals::contains)
+            peers.stream()
+                    .map(Peer::name)
+                    .filter(name -> rivals.contains(name) && !hasShownAllWal(d, name))
                     .forEach(awaited::add);
         }
         boolean safe = Candidates.syncActive(d, view) && d.memory.leaseDoubtedNanos == null;
@@ -56,6 +56,13 @@ final class LivePeers {
                     .forEach(awaited::add);
         }
         return awaited;
+    }
+
+    /// A standby that was just started shows less WAL than it has. One that may not lead may be a
+    /// delayed one, which would never get further.
+    static boolean hasShownAllWal(Deliberation d, MemberName name) {
+        return d.answerOf(name) instanceof PeerAnswer.Answered a
+                && (!a.replaying() || a.tags().noFailover());
     }
 
     /// The keys of those who were asked in vain.

@@ -8,7 +8,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -102,7 +101,7 @@ final class OutdatedDcs {
     /// Whom a candidate has to hear in place of those keys. The member that wrote the latest
     /// timeline needs nobody, and neither does one in asynchronous mode.
     ///
-    /// @return those who have not answered
+    /// @return those who have not shown all their WAL
     static Set<MemberName> unheard(Deliberation d, ClusterView view, @Nullable Timeline mine) {
         DcsMemory known = d.memory.dcs;
         boolean promised =
@@ -119,8 +118,7 @@ final class OutdatedDcs {
             unheard.addAll(sync.standbys());
             Stream.ofNullable(sync.leader()).forEach(unheard::add);
         }
-        unheard.removeIf(
-                name -> name.equals(d.me()) || d.answerOf(name) instanceof PeerAnswer.Answered);
+        unheard.removeIf(name -> name.equals(d.me()) || LivePeers.hasShownAllWal(d, name));
         return unheard;
     }
 

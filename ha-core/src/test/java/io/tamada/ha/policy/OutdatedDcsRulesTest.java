@@ -201,4 +201,14 @@ class OutdatedDcsRulesTest {
                 .never(Rule.DELETE_LEFTOVER_KEY)
                 .passes(Rule.CLAIM_CLUSTER);
     }
+
+    @Test
+    void a_member_that_still_replays_its_own_wal_has_not_been_heard() {
+        aheadOfTheDcs()
+                .peer("c", standbyAt(400))
+                .peer("b", standbyAt(900).timeline(2).replaying())
+                .turn()
+                .holds(Rule.DCS_OUTDATED)
+                .because("[b]");
+    }
 }
