@@ -28,6 +28,10 @@
       <artifactId>tamada-ha-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-dcs-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>

@@ -6,6 +6,7 @@ module io.tamada.pg {
     requires transitive io.tamada.ha;
     requires transitive java.sql;
     requires static org.jspecify;
+    requires io.tamada.dcs;
     requires org.postgresql.jdbc;
     // The driver's annotations, which the compiler wants to see.
     requires static org.checkerframework.checker.qual;

@@ -45,7 +45,7 @@ class ArchitectureTest {
                     Map.entry("dcs-consul", Set.of("ha-core", "dcs-support")),
                     Map.entry("dcs-kubernetes", Set.of("ha-core", "dcs-support")),
                     Map.entry("testkit", Set.of("ha-core", "dcs-support")),
-                    Map.entry("pg-manager", Set.of("ha-core")),
+                    Map.entry("pg-manager", Set.of("ha-core", "dcs-support")),
                     Map.entry("rest-api", Set.of("ha-core", "dcs-support")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(

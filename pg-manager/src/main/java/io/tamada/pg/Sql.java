@@ -1,6 +1,9 @@
 package io.tamada.pg;
 
+import io.tamada.pg.process.PemSocketFactory;
 import io.tamada.pg.process.UnixSocketFactory;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -138,6 +141,7 @@ final class Sql {
                             + target.statementTimeout().toMillis()
                             + " -c search_path=pg_catalog");
         }
+        PemSocketFactory.useFor(p);
         Connection connection = DRIVER.connect(url(target, p), p);
         if (connection == null) {
             throw new SQLException("not an address of PostgreSQL: " + target.address().urlForm());
@@ -235,6 +239,12 @@ final class Sql {
     /// One line about what went wrong, in the server's words.
     static String problem(SQLException e) {
         String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof InvocationTargetException failed
+                    && failed.getCause() instanceof IOException unusable) {
+                return "the TLS files can't be used: " + unusable.getMessage();
+            }
+        }
         String state = e.getSQLState();
         return state == null || state.startsWith("08")
                 ? message

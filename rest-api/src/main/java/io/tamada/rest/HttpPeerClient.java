@@ -143,7 +143,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         List<Peer> all = List.copyOf(peers);
         threads.execute(() -> {
             try {
-                var _ = clocks(all, Deadline.after(time, WARM_INTERVAL));
+                var _ = clocks(all, "/liveness", Deadline.after(time, WARM_INTERVAL));
             } catch (InterruptedException e) {
                 // The client was closed.
             }
@@ -154,11 +154,17 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// the deadline.
     public Map<MemberName, PeerClock> clocks(Collection<Peer> peers, Deadline by)
             throws InterruptedException {
+        // Patroni answers `/liveness` without a date.
+        return clocks(peers, "/health", by);
+    }
+
+    private Map<MemberName, PeerClock> clocks(Collection<Peer> peers, String path, Deadline by)
+            throws InterruptedException {
         return all(
                 peers,
                 by,
                 Retry.NEVER,
-                peer -> builder(peer.apiUrl(), "/liveness").GET(),
+                peer -> builder(peer.apiUrl(), path).GET(),
                 response ->
                         response.headers()
                                 .firstValue("Date")

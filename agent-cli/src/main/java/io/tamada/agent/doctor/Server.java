@@ -1,6 +1,8 @@
 package io.tamada.agent.doctor;
 
 import io.tamada.dcs.UrlHost;
+import io.tamada.pg.process.PemSocketFactory;
+import io.tamada.pg.process.UnixSocketFactory;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -9,6 +11,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /// A PostgreSQL server to be asked.
+///
+/// @param host a name, an address, or the directory of its Unix-domain socket
 record Server(String host, int port) {
 
     private static final String PATIENCE_SECONDS = "5";
@@ -40,21 +44,32 @@ record Server(String host, int port) {
     }
 
     private String url(String database) {
-        String address = host.contains(":") ? "[" + host + "]" : host;
+        String address = isSocket() ? "localhost" : host.contains(":") ? "[" + host + "]" : host;
         return "jdbc:postgresql://" + address + ":" + port + "/" + database;
     }
 
-    private static Properties login(Patient patient, String role) {
+    private boolean isSocket() {
+        return host.startsWith("/");
+    }
+
+    private Properties login(Patient patient, String role) {
         Properties login = new Properties();
         login.setProperty("user", patient.user(role));
         String password = patient.text("postgresql", "authentication", role, "password");
         // An empty one keeps the driver from looking for a password file.
         login.setProperty("password", password == null ? "" : password);
-        for (String key : new String[] {"sslmode", "sslcert", "sslkey", "sslrootcert"}) {
+        for (String key :
+                new String[] {"sslmode", "sslcert", "sslkey", "sslrootcert", "sslpassword"}) {
             String value = patient.text("postgresql", "authentication", role, key);
             if (value != null) {
                 login.setProperty(key, value);
             }
+        }
+        PemSocketFactory.useFor(login);
+        if (isSocket()) {
+            login.setProperty("socketFactory", UnixSocketFactory.class.getName());
+            login.setProperty("socketFactoryArg", host + "/.s.PGSQL." + port);
+            login.setProperty("sslmode", "disable");
         }
         login.setProperty("connectTimeout", PATIENCE_SECONDS);
         login.setProperty("loginTimeout", PATIENCE_SECONDS);

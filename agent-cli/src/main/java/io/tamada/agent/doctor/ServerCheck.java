@@ -2,6 +2,9 @@ package io.tamada.agent.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Values;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ServerCheck implements Check {
 
     private static final String NAME = "server";
+
+    /// Where `postmaster.pid` has the socket directory, counted from 0.
+    private static final int SOCKET_LINE = 4;
 
     @Override
     public List<Diagnosis> examine(Patient patient) {
@@ -60,8 +66,23 @@ final class ServerCheck implements Check {
         return text == null ? Optional.empty() : HostPort.parse(text, 5432);
     }
 
+    /// The running server's socket if the agent uses it, else `own`.
+    private static Server forSuperuser(Patient patient, Server own) {
+        if (!Values.bool(patient.postgresql().at("use_unix_socket")).orElse(false)) {
+            return own;
+        }
+        try {
+            List<String> lines = Files.readAllLines(patient.dataDir().resolve("postmaster.pid"));
+            String directory = lines.size() > SOCKET_LINE ? lines.get(SOCKET_LINE) : "";
+            return directory.startsWith("/") ? new Server(directory, own.port()) : own;
+        } catch (IOException e) {
+            return own;
+        }
+    }
+
     private static void superuser(Patient patient, Server own, List<Diagnosis> found) {
-        try (Connection connection = own.connect(patient, "superuser");
+        Server local = forSuperuser(patient, own);
+        try (Connection connection = local.connect(patient, "superuser");
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 found.add(
@@ -74,11 +95,12 @@ final class ServerCheck implements Check {
             }
             replicationRole(patient, statement, own, found);
             hbaFile(statement, found);
+            streaming(patient, statement, found);
             rewindable(patient, statement, found);
         } catch (SQLException e) {
             found.add(
                     refused(
-                            "PostgreSQL at " + own,
+                            "PostgreSQL at " + local,
                             patient.user("superuser"),
                             e,
                             "the agent can't see or steer its own server"));
@@ -151,6 +173,30 @@ final class ServerCheck implements Check {
         }
     }
 
+    private static void streaming(Patient patient, Statement statement, List<Diagnosis> found)
+            throws SQLException {
+        var view = patient.view();
+        MemberStatus leader = view == null ? null : view.leaderMember();
+        if (leader == null
+                || leader.name().equals(patient.local().name())
+                || Values.bool(patient.local().document().at("tags", "nostream")).orElse(false)) {
+            return;
+        }
+        if (one(
+                        statement,
+                        "SELECT 1 WHERE pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
+                != null) {
+            found.add(
+                    Diagnosis.warning(
+                            NAME,
+                            "this standby is not streaming, although "
+                                    + leader.name()
+                                    + " is the leader",
+                            "it falls behind, and a failover to it would lose transactions",
+                            "see PostgreSQL's log and primary_conninfo; a standby that replays from the archive streams when it has caught up"));
+        }
+    }
+
     private static void hbaFile(Statement statement, List<Diagnosis> found) throws SQLException {
         String wrong =
                 one(
@@ -169,9 +215,7 @@ final class ServerCheck implements Check {
 
     private static void rewindable(Patient patient, Statement statement, List<Diagnosis> found)
             throws SQLException {
-        boolean wanted =
-                io.tamada.ha.model.Values.bool(patient.postgresql().at("use_pg_rewind"))
-                        .orElse(false);
+        boolean wanted = Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false);
         if (wanted && "off".equals(one(statement, "SHOW full_page_writes"))) {
             found.add(
                     Diagnosis.warning(

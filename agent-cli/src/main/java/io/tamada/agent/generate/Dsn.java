@@ -1,5 +1,6 @@
 package io.tamada.agent.generate;
 
+import io.tamada.pg.process.PemSocketFactory;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -189,6 +190,7 @@ record Dsn(Map<String, String> settings) {
             properties.setProperty(limit, ANSWER_SECONDS);
         }
         properties.setProperty("ApplicationName", "tamada");
+        PemSocketFactory.useFor(properties);
         return properties;
     }
 

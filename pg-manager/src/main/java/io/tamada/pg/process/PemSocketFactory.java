@@ -1,0 +1,71 @@
+package io.tamada.pg.process;
+
+import io.tamada.dcs.tls.TlsManagers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import org.postgresql.ssl.WrappedFactory;
+
+/// TLS for the JDBC driver with a client key in any PEM form that libpq reads. The driver itself
+/// reads only some, and decides by the file's name.
+public final class PemSocketFactory extends WrappedFactory {
+
+    private static final int HEAD_BYTES = 64 * 1024;
+
+    /// Called by the driver, which checks the host name afterwards if `sslmode` asks for it.
+    ///
+    /// @throws IOException when a file can't be used: which one, and why
+    public PemSocketFactory(Properties login) throws IOException {
+        KeyManager keys =
+                TlsManagers.keyManager(
+                        file(login, "sslcert", "postgresql.crt"),
+                        key(login),
+                        login.getProperty("sslpassword"));
+        try {
+            javax.net.ssl.SSLContext context = javax.net.ssl.SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {keys}, new TrustManager[] {trust(login)}, null);
+            factory = context.getSocketFactory();
+        } catch (java.security.GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /// Makes the driver use this factory if the login has a key in PEM form. DER and PKCS #12 are
+    /// left to the driver.
+    public static void useFor(Properties login) {
+        try (InputStream in = Files.newInputStream(key(login))) {
+            if (new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1)
+                    .contains("-----BEGIN ")) {
+                login.setProperty("sslfactory", PemSocketFactory.class.getName());
+            }
+        } catch (IOException e) {
+            // Without a key the server says whether it wanted one.
+        }
+    }
+
+    private static TrustManager trust(Properties login) throws IOException {
+        if ("system".equals(login.getProperty("sslrootcert"))) {
+            return TlsManagers.trustManager(null);
+        }
+        return login.getProperty("sslmode", "").startsWith("verify-")
+                ? TlsManagers.trustManager(file(login, "sslrootcert", "root.crt"))
+                : TlsManagers.lenient(null);
+    }
+
+    private static Path key(Properties login) {
+        return file(login, "sslkey", "postgresql.key");
+    }
+
+    /// The configured file, else libpq's default.
+    private static Path file(Properties login, String option, String defaultName) {
+        String given = login.getProperty(option, "");
+        return given.isEmpty()
+                ? Path.of(System.getProperty("user.home", ""), ".postgresql", defaultName)
+                : Path.of(given);
+    }
+}
