@@ -215,9 +215,11 @@ public final class AgentMain {
             Logger.getLogger(AgentMain.class.getName())
                     .log(
                             LogLevel.CRITICAL.level(),
-                            "Can''t start; there is already a node named ''{0}'' running: give this member"
-                                    + " another name, or stop that one",
+                            "Can''t start; there is already a node named ''{0}'' running",
                             configuration.name());
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "Give this member another name, or stop the other one");
         }
         return code;
     }

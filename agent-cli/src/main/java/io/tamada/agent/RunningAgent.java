@@ -6,12 +6,14 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
+import io.tamada.ha.HaStatus;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.RestServer;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class RunningAgent implements HostProgram {
 
     private static final System.Logger LOG = System.getLogger(RunningAgent.class.getName());
+
+    private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
 
     private final ConfigurationReader reader;
     private final LiveSettings live;
@@ -80,12 +84,20 @@ final class RunningAgent implements HostProgram {
         }
     }
 
-    /// Reads the configuration again and puts it in force; returns at once.
+    /// Reads the configuration again and puts it in force. It waits a moment for that, so that the
+    /// next status request shows the result.
     @Override
     public void reload() {
         if (reloadWanted.compareAndSet(false, true)) {
             notice.reloading();
-            Thread.ofVirtual().name("reload").start(this::reloadNow);
+            Thread reloading = Thread.ofVirtual().name("reload").start(this::reloadNow);
+            try {
+                if (reloading.join(RELOAD_WAIT)) {
+                    HaStatus _ = agent.freshStatus(RELOAD_WAIT);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

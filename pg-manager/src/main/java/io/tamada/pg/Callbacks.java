@@ -39,6 +39,11 @@ final class Callbacks {
         this.runner = runner;
     }
 
+    /// Whether a script would get the same word for both.
+    static boolean isSameRole(MemberRole one, MemberRole other) {
+        return one == other || (one.isPrimary() && other.isPrimary());
+    }
+
     void call(PostgresSettings settings, Event event, MemberRole role) {
         String configured = settings.callbacks.get(event.text());
         if (configured == null || configured.isBlank()) {

@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskProgress;
@@ -76,6 +77,9 @@ final class Cloning {
         }
         memory.fill(true);
         memory.forgetUp();
+        if (memory.toldRole != null) {
+            memory.toldRole = MemberRole.UNINITIALIZED;
+        }
         progress.state(PostgresState.CREATING_REPLICA);
         try {
             return byMethods(site, source, methods(site, source, baseBackupOnly), progress);

@@ -378,6 +378,9 @@ final class Configuration {
             memory.leading = leading;
             if (memory.filesToRead || !runs) {
                 reload(site, by);
+                if (!upstream.isNone() && memory.toldRole == role) {
+                    callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
+                }
             }
             changeRole(site, role);
             return OrderResult.DONE;
@@ -480,6 +483,7 @@ final class Configuration {
                 by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
         if (changes) {
             reload(site, by);
+            callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
             if (!standby && !names.isEmpty()) {
                 releaseWaiters(site);
             }
@@ -551,8 +555,7 @@ final class Configuration {
     void changeRole(Site site, MemberRole role) {
         memory.role = role;
         MemberRole told = memory.toldRole;
-        boolean same = told == role || (told != null && told.isPrimary() && role.isPrimary());
-        if (told != null && !same && !memory.bootstrapping) {
+        if (told != null && !Callbacks.isSameRole(told, role) && !memory.bootstrapping) {
             memory.toldRole = role;
             callbacks.call(site.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
         } else if (told == null) {

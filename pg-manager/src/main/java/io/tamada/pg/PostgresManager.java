@@ -165,8 +165,15 @@ public final class PostgresManager implements PostgresControl {
         }
         if (seen.running() != null) {
             tasks.seenReady(now);
+        } else if (seen instanceof LocalPostgres.Stopped) {
+            tasks.seenDown(now);
         }
-        dataFacts = new DataFacts(location(now), look.history(now, seen), interrupted(now));
+        dataFacts =
+                new DataFacts(
+                        location(now),
+                        look.history(now, seen),
+                        interrupted(now),
+                        RecoverySettings.readsArchive(now.settings, memory.cluster));
         health.update(seen);
         return seen;
     }

@@ -7,6 +7,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Values;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -107,6 +108,15 @@ record RecoverySettings(Map<String, String> parameters, String passfile) {
             p.putIfAbsent("primary_slot_name", "");
         }
         return new RecoverySettings(p, passfile);
+    }
+
+    /// Whether a standby gets a `restore_command`.
+    static boolean readsArchive(PostgresSettings settings, ClusterSettings cluster) {
+        Map<String, String> generic =
+                Objects.requireNonNullElse(settings.parameters.base(), Map.of());
+        return settings.recoveryConf.containsKey("restore_command")
+                || generic.containsKey("restore_command")
+                || cluster.isStandbyCluster();
     }
 
     /// What a standby would not start with, and doesn't get: each a sentence for operators.

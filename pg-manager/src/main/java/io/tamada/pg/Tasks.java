@@ -71,6 +71,9 @@ final class Tasks {
                             fence);
             case PostgresTask.Stop order -> {
                 TaskResult stopped = stop.stop(site, ServerStop.How.of(order), progress);
+                if (stopped.succeeded() && memory.toldRole == MemberRole.STANDBY_LEADER) {
+                    memory.toldRole = MemberRole.DEMOTED;
+                }
                 boolean demoted =
                         stopped.succeeded()
                                 && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
@@ -126,9 +129,12 @@ final class Tasks {
             throws InterruptedException {
         progress.state(PostgresState.STARTING);
         TaskResult result = start.start(site, mode, timeout, fence);
-        // A demoted primary that comes back as a replica has changed its role rather than started.
+        // A member that comes back in another role has changed its role rather than started.
         MemberRole told = memory.toldRole;
-        boolean wasOther = told != null && told.isPrimary() != memory.role.isPrimary();
+        boolean wasOther =
+                told != null
+                        && told != MemberRole.UNINITIALIZED
+                        && !Callbacks.isSameRole(told, memory.role);
         return started(
                 site,
                 result,
@@ -152,10 +158,30 @@ final class Tasks {
                 tell(site, event);
             }
             case TaskResult.StillStarting _ -> memory.toTellWhenReady.set(event);
-            case TaskResult.Failed _ -> progress.state(whenFailed);
+            case TaskResult.Failed _ -> {
+                progress.state(whenFailed);
+                startFailed(site);
+            }
             case TaskResult.Cancelled _ -> {}
         }
         return result;
+    }
+
+    /// A leader whose server does not start gives up its key.
+    private void startFailed(Site site) {
+        MemberRole told = memory.toldRole;
+        if (told != null
+                && (told.isPrimary() || told == MemberRole.STANDBY_LEADER)
+                && Callbacks.isSameRole(told, memory.role)) {
+            configuration.changeRole(site, MemberRole.DEMOTED);
+        }
+    }
+
+    /// No server runs: a start that outlasted its task has failed.
+    void seenDown(Site site) {
+        if (memory.toTellWhenReady.getAndSet(null) != null) {
+            startFailed(site);
+        }
     }
 
     private void settle(Site site) throws InterruptedException {
@@ -305,7 +331,7 @@ final class Tasks {
         TaskResult stopped =
                 stop.stop(
                         site,
-                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, false),
+                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
                         progress);
         if (!stopped.succeeded()) {
             return stopped;
@@ -314,7 +340,7 @@ final class Tasks {
         String problem = logicalSlots.install(site, states, wal);
         ServerStart.Mode mode =
                 new ServerStart.Mode.Standby(upstream != null ? upstream : leader, memory.leading);
-        TaskResult started = start.start(site, mode, site.settings.startTimeout, fence);
+        TaskResult started = start(site, mode, site.settings.startTimeout, progress, fence);
         return started.succeeded() && problem != null
                 ? new TaskResult.Failed(problem, true)
                 : started;

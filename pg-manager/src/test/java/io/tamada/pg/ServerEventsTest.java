@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +56,64 @@ class ServerEventsTest extends ServerFixture {
         one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         TestServer.awaitTrue(
                 "on_role_change", () -> lines(log).contains("on_role_change replica test"));
+    }
+
+    /// The rows of "Callbacks" in docs/operations.md that the test above lacks. A standby leader is
+    /// in `SameAsPatroniTest`.
+    @Test
+    void everyChangeOfAStandbyCallsItsCallbackOnce() {
+        Path log = folder.resolve("callbacks");
+        TestServer one = server("one");
+        TestServer two = server("two", callbacksInto(log));
+        List<String> expected = new ArrayList<>();
+        Consumer<String> calls =
+                line -> {
+                    expected.add(line + " test");
+                    TestServer.awaitTrue(
+                            expected.toString(),
+                            () ->
+                                    lines(log).stream()
+                                            .filter(l -> !l.startsWith("on_reload"))
+                                            .toList()
+                                            .equals(expected));
+                };
+        PostgresTask follow =
+                new PostgresTask.StartStandby(one.upstream(), false, TestServer.PATIENCE);
+
+        one.bootstrap(two);
+        calls.accept("on_start replica");
+        two.succeed(new PostgresTask.Restart(one.upstream(), TestServer.PATIENCE));
+        calls.accept("on_restart replica");
+        two.succeed(FAST);
+        calls.accept("on_stop replica");
+        two.succeed(follow);
+        calls.accept("on_start replica");
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        calls.accept("on_role_change primary");
+        two.succeed(new PostgresTask.Stop(Mode.FAST, false, null, Reason.DEMOTION));
+        calls.accept("on_stop primary");
+        two.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        calls.accept("on_role_change replica");
+    }
+
+    @Test
+    void aCrashedPrimaryThatCannotStartIsDemoted() throws IOException {
+        Path log = folder.resolve("callbacks");
+        TestServer one = server("one", callbacksInto(log));
+        one.bootstrap();
+        TestServer.awaitTrue("on_start", () -> lines(log).contains("on_start primary test"));
+        ProcessHandle.of(Long.parseLong(lines(one.data().resolve("postmaster.pid")).getFirst()))
+                .orElseThrow()
+                .destroyForcibly();
+        one.await("the crash", s -> s instanceof LocalPostgres.Stopped);
+        Files.writeString(
+                one.data().resolve("postgresql.auto.conf"), "shared_preload_libraries = missing");
+
+        assertThat(one.run(new PostgresTask.StartPrimary(TestServer.PATIENCE)))
+                .isInstanceOf(TaskResult.Failed.class);
+
+        TestServer.awaitTrue(
+                "on_role_change", () -> lines(log).contains("on_role_change demoted test"));
     }
 
     @Test

@@ -84,7 +84,7 @@ final class HealthCodes {
     /// counts as a primary.
     static boolean isPrimary(HaStatus status, long now) {
         if (judgedByRole(status, now)) {
-            return StatusFacts.hasRole(status, MemberRole.PRIMARY);
+            return StatusFacts.hasRole(status, MemberRole.PRIMARY) && status.postgres().isUp();
         }
         return status.isLeaderAt(now)
                 && !status.settings().isStandbyCluster()

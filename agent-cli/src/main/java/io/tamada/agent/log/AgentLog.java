@@ -18,6 +18,9 @@ public final class AgentLog implements AutoCloseable {
     private static final String NAME = "patroni.log";
     private static final String OURS = "io.tamada";
 
+    /// What the engine logs here is CRITICAL, a level that [System.Logger] lacks.
+    private static final String CRITICAL = "io.tamada.ha.critical";
+
     private final PrintStream stderr;
     private final QueueHandler handler;
     // Held, because the log manager itself only holds them weakly.
@@ -70,6 +73,12 @@ public final class AgentLog implements AutoCloseable {
                         : next.level().level();
         level("", quiet);
         level(OURS, next.level().level());
+        level(CRITICAL, Level.ALL);
+        Logger.getLogger(CRITICAL)
+                .setFilter(line -> {
+                    line.setLevel(LogLevel.CRITICAL.level());
+                    return true;
+                });
         next.loggers()
                 .forEach((name, level) ->
                         level(name.equals("patroni") ? OURS : name, level.level()));

@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
 ///   the same directory when they share one. Empty when unknown
 /// @param history the history of the timeline that the running server is on; null when unknown
 /// @param interrupted work on the directory that was started and did not finish
+/// @param readsArchive as a standby it may fetch WAL and timeline histories from an archive; true
+///   when unknown
 public record DataFacts(
-        Set<String> location, @Nullable TimelineHistory history, Interrupted interrupted) {
+        Set<String> location,
+        @Nullable TimelineHistory history,
+        Interrupted interrupted,
+        boolean readsArchive) {
 
     /// Nothing is known.
     public static final DataFacts NONE = new DataFacts(Set.of(), null, Interrupted.NOTHING);
@@ -26,5 +31,11 @@ public record DataFacts(
 
     public DataFacts {
         location = Set.copyOf(location);
+    }
+
+    /// Without knowledge of an archive.
+    public DataFacts(
+            Set<String> location, @Nullable TimelineHistory history, Interrupted interrupted) {
+        this(location, history, interrupted, true);
     }
 }

@@ -220,7 +220,8 @@ final class ElectionRules {
         return Votes.allOthersFollow(d, view) ? null : d.holdFor(SOON, Rule.PROMISE_MAY_RUN);
     }
 
-    /// `primary_race_backoff`: WAL that still arrives means that the primary lives.
+    /// `primary_race_backoff`: WAL that still arrives means that the primary lives. It gets one
+    /// `loop_wait` to arrive.
     private static @Nullable Decision backoff(
             Deliberation d, LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
         Duration backoff = d.seen.settings().primaryRaceBackoff();
@@ -232,8 +233,12 @@ final class ElectionRules {
                 || d.memory.previousPosition == null) {
             return null;
         }
+        Long movedAt = d.memory.walMovedNanos;
         boolean moved =
-                standby.isStreaming() && standby.position().isAfter(d.memory.previousPosition);
+                !d.longAgo(since, d.loopWait())
+                        || (standby.isStreaming()
+                                && movedAt != null
+                                && !d.longAgo(movedAt, d.loopWait()));
         Duration left = backoff.minusNanos(d.seen.now() - since);
         if (left.isPositive() && moved) {
             return d.holdFor(SOON, Rule.RACE_BACKOFF, left.toSeconds());

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class FollowerRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration VERY_SOON = Duration.ofMillis(200);
+    private static final Duration SETTLING = Duration.ofSeconds(5);
 
     /// Whatever else is to be done, nobody writes beside the leader.
     @Nullable Decision fence(Deliberation d, Situation.Following s) {
@@ -170,16 +173,35 @@ final class FollowerRules {
         if (proof != null) {
             return proof;
         }
-        Duration next = isSettled(d, s.view(), s.leader()) ? d.loopWait() : SOON;
+        Duration next = nextLook(d, isSettled(d, s.view(), s.leader()));
         return d.standbyCluster()
                 ? d.holdFor(next, Rule.FOLLOWS_STANDBY_LEADER, s.leader())
                 : d.holdFor(next, Rule.FOLLOWS, s.leader());
     }
 
-    /// Streaming, or there is nobody to stream from.
+    /// After a change the member looks again quickly, so that the others see the outcome at once.
+    private static Duration nextLook(Deliberation d, boolean settled) {
+        if (settled) {
+            d.memory.unsettledSinceNanos = null;
+            return d.loopWait();
+        }
+        long since = Objects.requireNonNullElse(d.memory.unsettledSinceNanos, d.seen.now());
+        d.memory.unsettledSinceNanos = since;
+        return d.longAgo(since, SETTLING) ? SOON : VERY_SOON;
+    }
+
+    /// It streams the leader's timeline, or there is nobody to stream from.
     private static boolean isSettled(Deliberation d, ClusterView view, MemberName leader) {
-        return !(d.seen.postgres() instanceof LocalPostgres.Standby standby)
-                || standby.isStreaming()
-                || Objects.equals(d.upstream(view, leader), Upstream.none());
+        if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
+                || d.upstream(view, leader).isNone()) {
+            return true;
+        }
+        MemberStatus leading = view.member(leader);
+        boolean promoted = leading == null || leading.isPrimary() || d.standbyCluster();
+        Timeline theirs = leading == null ? null : leading.timeline();
+        Timeline mine = standby.server().timeline();
+        return standby.isStreaming()
+                && promoted
+                && (theirs == null || mine == null || !mine.isBefore(theirs));
     }
 }

@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -154,7 +155,7 @@ final class LeaderNews {
         return new ClusterStatus(position, slots, retained(d, view));
     }
 
-    /// Slots of members seen within `member_slots_ttl`.
+    /// Slots of members seen within `member_slots_ttl`, except permanent ones.
     private static Set<String> retained(Deliberation d, ClusterView view) {
         long ttl = d.seen.settings().memberSlotsTtl().toNanos();
         if (ttl == 0) {
@@ -166,6 +167,10 @@ final class LeaderNews {
                 .filter(m -> !m.tags().noStream())
                 .forEach(m -> seen.put(SlotNames.of(m.name()), d.seen.now()));
         seen.values().removeIf(at -> d.seen.now() - at > ttl);
+        seen.keySet()
+                .removeIf(name ->
+                        d.seen.settings().permanentSlots().get(name)
+                                instanceof SlotDefinition.Physical);
         d.memory.slotsSeen = Map.copyOf(seen);
         return seen.keySet();
     }

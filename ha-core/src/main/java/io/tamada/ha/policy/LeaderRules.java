@@ -170,8 +170,9 @@ final class LeaderRules {
             Deliberation d, Situation.Leading s, LocalPostgres.Standby standby) {
         StarvedStandby.repair(d, s.view(), null);
         Upstream wanted = d.upstream(s.view(), d.me());
-        if (!wanted.equals(standby.upstream())) {
+        if (!wanted.equals(standby.upstream()) || !d.memory.isStandbyLeader) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
+            d.memory.isStandbyLeader = tried instanceof Outcome.OfOrder(OrderResult.Done _);
             if (tried == null) {
                 d.memory.rewind = new RewindState.Check();
                 return d.operate(Rule.FOLLOW_REMOTE, new PostgresOrder.Follow(wanted, true));

@@ -76,6 +76,10 @@ import org.jspecify.annotations.Nullable;
 /// @param heartbeat the other leader's last renewal of its lease; null when it publishes none
 /// @param graceUntilNanos this primary may go on until then if its key vanishes, because all other
 ///   members wait that long; 0 for never
+/// @param isStandbyLeader the server has been told under this lease that it leads a standby cluster
+/// @param walMovedNanos when this standby last received WAL; null for never
+/// @param unsettledSinceNanos since when this standby has not been streaming the leader's timeline;
+///   null while it does
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -120,7 +124,10 @@ public record Memory(
         @Nullable SyncState syncBeforeClaim,
         @Nullable Long gaveWayNanos,
         @Nullable Heartbeat heartbeat,
-        long graceUntilNanos) {
+        long graceUntilNanos,
+        boolean isStandbyLeader,
+        @Nullable Long walMovedNanos,
+        @Nullable Long unsettledSinceNanos) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -198,6 +205,9 @@ public record Memory(
         d.gaveWayNanos = gaveWayNanos;
         d.heartbeat = heartbeat;
         d.graceUntilNanos = graceUntilNanos;
+        d.isStandbyLeader = isStandbyLeader;
+        d.walMovedNanos = walMovedNanos;
+        d.unsettledSinceNanos = unsettledSinceNanos;
         return d;
     }
 
@@ -260,6 +270,12 @@ public record Memory(
 
         long graceUntilNanos;
 
+        boolean isStandbyLeader;
+
+        @Nullable Long walMovedNanos;
+
+        @Nullable Long unsettledSinceNanos;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -305,7 +321,10 @@ public record Memory(
                     syncBeforeClaim,
                     gaveWayNanos,
                     heartbeat,
-                    graceUntilNanos);
+                    graceUntilNanos,
+                    isStandbyLeader,
+                    walMovedNanos,
+                    unsettledSinceNanos);
         }
     }
 }

@@ -81,6 +81,11 @@ final class Recollection {
         m.previousPosition = m.lastPosition;
         switch (d.seen.postgres()) {
             case LocalPostgres.Standby s -> {
+                if (s.isStreaming()
+                        && m.lastPosition != null
+                        && s.position().isAfter(m.lastPosition)) {
+                    m.walMovedNanos = d.seen.now();
+                }
                 m.lastPosition = s.position();
                 if (s.server().timeline() != null) {
                     m.lastTimeline = s.server().timeline();
@@ -92,6 +97,7 @@ final class Recollection {
                 }
             }
             case LocalPostgres.Primary p -> {
+                m.isStandbyLeader = false;
                 m.lastPosition = p.position();
                 m.recovering = false;
                 m.crashRecoveryTried = false;
@@ -115,6 +121,7 @@ final class Recollection {
         if (d.seen.lease() == null) {
             // Others lead now. Whom they saw counts as seen when this member leads again.
             m.slotsSeen = Map.of();
+            m.isStandbyLeader = false;
         }
         if (m.wasPaused && !d.paused()) {
             m.rewind = new RewindState.Unsuspected();

@@ -191,6 +191,10 @@ final class RecoveryRules {
                 d.memory.steppingDown =
                         new SteppingDown(
                                 SteppingDown.Why.FAILED_POSTGRES, null, d.seen.now(), d.seen.now());
+                // Single-user recovery would write beyond the fork and force a rewind. It is
+                // skipped unless a standby could replay the new timeline from an archive over these
+                // pages.
+                d.memory.crashRecoveryTried = !d.seen.data().readsArchive();
                 yield d.release(Rule.RELEASE_CRASHED, null);
             }
             case SuccessionRules.Answer.No(String reason) -> {

@@ -23,7 +23,7 @@ public interface Mailbox {
         LEASE,
         FAILSAFE,
         SHUTDOWN,
-        /// The leader has renewed its lease; nothing else has happened.
+        /// The lease was renewed, or a member has published its state: a routine look will do.
         HEARTBEAT
     }
 }

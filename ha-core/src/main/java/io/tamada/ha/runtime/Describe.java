@@ -14,7 +14,7 @@ final class Describe {
     private Describe() {}
 
     static PostgresState state(
-            LocalPostgres postgres, TaskView task, @Nullable PostgresState told) {
+            LocalPostgres postgres, TaskView task, @Nullable PostgresState told, boolean paused) {
         if (told != null) {
             return told;
         }
@@ -33,6 +33,7 @@ final class Describe {
                     running instanceof PostgresTask.Initialize
                             ? PostgresState.INITIALIZING
                             : PostgresState.STOPPED;
+            case LocalPostgres.Stopped _ when paused -> PostgresState.STOPPED;
             case LocalPostgres.Stopped s ->
                     s.crashed()
                             ? PostgresState.CRASHED

@@ -217,8 +217,8 @@ public final class Engine {
     }
 
     /// Which hints of the store are worth a look. What members write about themselves in every turn
-    /// is not, except to a leader, who has to make room for newcomers; and not more than once a
-    /// second.
+    /// is not, except to a leader, who has to make room for newcomers. It asks the store for that
+    /// at most once a second, and else goes by what its watch has delivered.
     private void hint(Hint hint) {
         switch (hint) {
             case LEADER, CONFIG, FAILOVER, SYNC, CONNECTION, OTHER ->
@@ -229,11 +229,11 @@ public final class Engine {
                 boolean leads = world.keeper().current() != null;
                 if (!leads && observer.expectsHeartbeat(now)) {
                     world.mailbox().post(WakeReason.HEARTBEAT);
-                } else if (leads
-                        && !ownHeartbeat.getAndSet(false)
-                        && now - last > NEWS_OF_MEMBERS_NANOS
-                        && newsOfMembersAt.compareAndSet(last, now)) {
-                    world.mailbox().post(WakeReason.STORE_CHANGED);
+                } else if (leads && !ownHeartbeat.getAndSet(false)) {
+                    boolean due =
+                            now - last > NEWS_OF_MEMBERS_NANOS
+                                    && newsOfMembersAt.compareAndSet(last, now);
+                    world.mailbox().post(due ? WakeReason.STORE_CHANGED : WakeReason.HEARTBEAT);
                 }
             }
             case STATUS -> {

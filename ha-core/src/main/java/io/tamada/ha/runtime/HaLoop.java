@@ -161,6 +161,7 @@ final class HaLoop {
         if (!hold && Journal.isRoutine(step.decision().rule())) {
             return;
         }
+        CompatibleLog.write(seen, step.decision().rule());
         if (hold) {
             LOG.log(
                     System.Logger.Level.INFO,

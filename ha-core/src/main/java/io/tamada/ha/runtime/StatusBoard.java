@@ -255,8 +255,15 @@ final class StatusBoard {
                 observer.lastViewWall(),
                 seen.store() instanceof StoreAnswer.Seen,
                 postgres,
-                Describe.state(postgres, task, tasks.state()),
-                Describe.role(postgres, leads, seen.settings().isStandbyCluster()),
+                Describe.state(postgres, task, tasks.state(), seen.settings().paused()),
+                // In pause nobody demotes a primary that an operator has stopped.
+                Describe.role(
+                        postgres,
+                        leads
+                                || (seen.settings().paused()
+                                        && postgres instanceof LocalPostgres.Stopped stopped
+                                        && stopped.crashed()),
+                        seen.settings().isStandbyCluster()),
                 postgres.systemId(),
                 server == null ? PendingRestart.NONE : server.pendingRestart(),
                 memory.scheduledRestart(),

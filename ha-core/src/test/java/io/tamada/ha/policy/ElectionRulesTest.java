@@ -245,8 +245,20 @@ class ElectionRulesTest {
     }
 
     @Test
-    void wal_that_does_not_move_postpones_nothing() {
-        backoff(1000, 1000).turn().never(Rule.RACE_BACKOFF);
+    void wal_gets_one_loop_wait_to_move() {
+        Given member = backoff(1000, 1000);
+        member.later(Duration.ofSeconds(9)).turn().goes(Rule.RACE_BACKOFF);
+
+        member.later(Duration.ofSeconds(1)).turn().never(Rule.RACE_BACKOFF);
+    }
+
+    @Test
+    void wal_that_has_moved_gets_another_loop_wait() {
+        Given member = backoff(900, 1000).later(Duration.ofSeconds(8));
+        member.turn().goes(Rule.RACE_BACKOFF);
+        member.later(Duration.ofSeconds(9)).turn().goes(Rule.RACE_BACKOFF);
+
+        member.later(Duration.ofSeconds(1)).turn().never(Rule.RACE_BACKOFF);
     }
 
     @Test

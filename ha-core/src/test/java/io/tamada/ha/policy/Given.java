@@ -300,7 +300,10 @@ final class Given {
             member("b", m -> m.replicationState("streaming"));
         }
         lease = ScriptedStore.lease(A, TTL, now + left.toNanos());
-        return remember(m -> m.listIsOurs = true);
+        return remember(m -> {
+            m.listIsOurs = true;
+            m.isStandbyLeader = true;
+        });
     }
 
     Given noLease() {

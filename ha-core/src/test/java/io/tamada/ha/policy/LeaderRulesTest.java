@@ -203,6 +203,12 @@ class LeaderRulesTest {
         assertThat(retained(again)).contains("c");
     }
 
+    @Test
+    void a_member_slot_that_is_also_permanent_is_not_listed_as_retained() {
+        assertThat(retained(leader().config("slots", Map.of("b", Map.of("type", "physical")))))
+                .containsExactly("a", "c");
+    }
+
     private static Set<String> retained(Given given) {
         given.iLead();
         return ((DcsEntry.Status) given.turn().wrote(Rule.PUBLISH_STATUS)).status().retainSlots();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
@@ -22,6 +23,7 @@ import io.tamada.ha.port.PostgresTask.StartStandby;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +83,22 @@ class RecoveryRulesTest {
                         .turn();
         turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_CRASHED, Rule.WAIT_FOR_SUCCESSOR);
         assertThat(turn.memory().steppingDown()).isNotNull();
+    }
+
+    @Test
+    void a_crashed_primary_that_hands_over_runs_single_user_recovery_only_with_an_archive() {
+        for (boolean archive : List.of(false, true)) {
+            Turn turn =
+                    crashedLeader()
+                            .data(
+                                    new DataFacts(
+                                            Set.of(), null, DataFacts.Interrupted.NOTHING, archive))
+                            .config("primary_start_timeout", 0)
+                            .peer("b", standbyAt(1000))
+                            .turn();
+
+            assertThat(turn.memory().crashRecoveryTried()).isEqualTo(!archive);
+        }
     }
 
     @Test

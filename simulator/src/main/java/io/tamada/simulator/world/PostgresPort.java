@@ -165,7 +165,8 @@ public final class PostgresPort implements PostgresControl {
                     case REWIND -> DataFacts.Interrupted.REWIND;
                     case BOOTSTRAP -> DataFacts.Interrupted.BOOTSTRAP;
                     case null, default -> DataFacts.Interrupted.NOTHING;
-                });
+                },
+                false);
     }
 
     /// Known as soon as it is so.

@@ -1,0 +1,85 @@
+package io.tamada.ha.runtime;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.StoreAnswer;
+import java.lang.System.Logger.Level;
+
+/// The log lines that users of Patroni alert on, with Patroni's text and level. They precede the
+/// agent's own line.
+final class CompatibleLog {
+
+    private static final System.Logger LOG = System.getLogger("io.tamada.ha");
+
+    /// `System.Logger` has no level above ERROR. The agent prints what is logged here as CRITICAL.
+    private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
+
+    private CompatibleLog() {}
+
+    static void write(Observation seen, Rule rule) {
+        ClusterView view =
+                seen.store() instanceof StoreAnswer.Seen(ClusterView read)
+                        ? read
+                        : ClusterView.EMPTY;
+        if (seen.store() instanceof StoreAnswer.Silent) {
+            LOG.log(Level.ERROR, "Error communicating with DCS");
+        }
+        switch (rule) {
+            case DUPLICATE_NAME ->
+                    CRITICAL.log(
+                            Level.ERROR,
+                            "Can't start; there is already a node named '"
+                                    + seen.me().name()
+                                    + "' running");
+            case FOREIGN_DATA ->
+                    CRITICAL.log(
+                            Level.ERROR,
+                            "system ID mismatch, node "
+                                    + seen.me().name()
+                                    + " belongs to a different cluster: "
+                                    + view.systemId()
+                                    + " != "
+                                    + seen.postgres().systemId());
+            case PRIMARY_FIRST ->
+                    LOG.log(
+                            Level.ERROR,
+                            "No initialize key in DCS and PostgreSQL is running as replica, aborting start");
+            case LEASE_GONE -> LOG.log(Level.ERROR, "failed to update leader lock");
+            case CLONE_FAILED ->
+                    LOG.log(
+                            Level.ERROR,
+                            view.isLeaderless()
+                                    ? "failed to bootstrap (without leader)"
+                                    : "failed to bootstrap from leader '"
+                                            + view.leaderName()
+                                            + "'");
+            case REWIND_FAILED, CLONE_AFTER_REWIND_FAILED ->
+                    LOG.log(
+                            Level.ERROR,
+                            "Failed to rewind from healthy primary: " + view.leaderName());
+            case PRE_PROMOTE_FAILED ->
+                    LOG.log(
+                            Level.WARNING,
+                            "Releasing the leader key voluntarily because the pre-promote script failed");
+            case NO_RACE_WITHOUT_WATCHDOG ->
+                    LOG.log(Level.WARNING, "Watchdog device is not usable");
+            case FENCE_OLD_TIMELINE ->
+                    LOG.log(
+                            Level.WARNING,
+                            "My timeline "
+                                    + seen.postgres().timeline()
+                                    + " is behind last known cluster timeline "
+                                    + view.timeline());
+            case START_CRASHED_PRIMARY, RELEASE_CRASHED, START_FAILED, DOWN_IN_PAUSE ->
+                    LOG.log(Level.WARNING, "Postgresql is not running.");
+            case FENCE_STALE_PRIMARY ->
+                    LOG.log(
+                            Level.INFO,
+                            "demoting self because I do not have the lock and I was a leader");
+            default -> {
+                // The agent's own line says it.
+            }
+        }
+    }
+}
