@@ -1,10 +1,7 @@
 package io.tamada.dcs.tls;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -17,47 +14,25 @@ import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// Certificates and private keys in PEM files, as OpenSSL writes them.
 public final class PemFiles {
 
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----", Pattern.DOTALL);
-
+    /// `SEQUENCE { rsaEncryption, NULL }`
     private static final byte[] RSA_ALGORITHM =
-            decoded("MA0GCSqGSIb3DQEBAQUA"); // SEQUENCE { rsaEncryption, NULL }
+            HexFormat.of().parseHex("300d06092a864886f70d0101010500");
 
-    private static final List<String> KINDS = List.of("RSA", "EC", "EdDSA");
+    private static final byte[] EC_PUBLIC_KEY_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
+
+    /// The tag of the curve in a SEC 1 key.
+    private static final int EC_PARAMETERS = 0xA0;
+
+    private static final List<String> KINDS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
     private PemFiles() {}
-
-    private record Block(String label, String base64) {
-        byte[] bytes() {
-            return decoded(base64);
-        }
-    }
-
-    private static byte[] decoded(String base64) {
-        return Base64.getMimeDecoder().decode(base64);
-    }
-
-    private static List<Block> blocks(Path file) throws IOException {
-        List<Block> result = new ArrayList<>();
-        Matcher m = BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        while (m.find()) {
-            result.add(new Block(m.group(1), m.group(2)));
-        }
-        return result;
-    }
 
     /// All certificates of a file, in its order.
     ///
@@ -66,7 +41,7 @@ public final class PemFiles {
         List<Certificate> result = new ArrayList<>();
         try {
             CertificateFactory x509 = CertificateFactory.getInstance("X.509");
-            for (Block block : blocks(file)) {
+            for (PemBlock block : PemBlock.readAll(file)) {
                 if (block.label().endsWith("CERTIFICATE")) {
                     result.add(x509.generateCertificate(new ByteArrayInputStream(block.bytes())));
                 }
@@ -86,42 +61,40 @@ public final class PemFiles {
     /// @param password null for a key that isn't encrypted
     /// @throws IOException when there is none or it can't be read: the file, and why
     public static PrivateKey privateKey(Path file, @Nullable String password) throws IOException {
+        PemBlock block =
+                PemBlock.readAll(file).stream()
+                        .filter(found -> found.label().endsWith("PRIVATE KEY"))
+                        .findFirst()
+                        .orElseThrow(
+                                () -> new IOException(file + ": holds no private key in PEM form"));
         try {
-            for (Block block : blocks(file)) {
-                switch (block.label()) {
-                    case "PRIVATE KEY" -> {
-                        return key(new PKCS8EncodedKeySpec(block.bytes()));
-                    }
-                    case "RSA PRIVATE KEY" -> {
-                        return key(new PKCS8EncodedKeySpec(wrapped(RSA_ALGORITHM, block.bytes())));
-                    }
-                    case "EC PRIVATE KEY" -> {
-                        return key(
-                                new PKCS8EncodedKeySpec(
-                                        wrapped(curve(block.bytes()), block.bytes())));
-                    }
-                    case "ENCRYPTED PRIVATE KEY" -> {
-                        if (password == null) {
-                            throw new IOException(
-                                    file + ": the key is encrypted and no password is configured");
-                        }
-                        return key(decrypted(block.bytes(), password));
-                    }
-                    default -> {
-                        // Certificates and curve parameters live in the same file.
-                    }
-                }
-            }
+            return key(new PKCS8EncodedKeySpec(pkcs8(block, password)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(file + ": the private key can't be read: " + e.getMessage(), e);
         }
-        boolean oldForm =
-                Files.readString(file, StandardCharsets.ISO_8859_1).contains("4,ENCRYPTED");
-        throw new IOException(
-                file
-                        + (oldForm
-                                ? ": its key is encrypted in an old form; `openssl pkcs8 -topk8` turns it into a new one"
-                                : ": holds no private key in PEM form"));
+    }
+
+    private static byte[] pkcs8(PemBlock block, @Nullable String password)
+            throws GeneralSecurityException {
+        String encryption = block.encryption();
+        byte[] bytes =
+                encryption == null
+                        ? block.bytes()
+                        : KeyDecryption.traditional(encryption, block.bytes(), required(password));
+        return switch (block.label()) {
+            case "PRIVATE KEY" -> bytes;
+            case "RSA PRIVATE KEY" -> wrapped(RSA_ALGORITHM, bytes);
+            case "EC PRIVATE KEY" -> wrapped(curve(bytes), bytes);
+            case "ENCRYPTED PRIVATE KEY" -> KeyDecryption.pkcs8(bytes, required(password));
+            default -> throw new InvalidKeySpecException(block.label() + " is not supported");
+        };
+    }
+
+    private static String required(@Nullable String password) throws InvalidKeySpecException {
+        if (password == null) {
+            throw new InvalidKeySpecException("it is encrypted and no password is configured");
+        }
+        return password;
     }
 
     /// Whether a private key is the one that a certificate was made with.
@@ -148,29 +121,6 @@ public final class PemFiles {
         }
     }
 
-    private static PKCS8EncodedKeySpec decrypted(byte[] bytes, String password)
-            throws GeneralSecurityException {
-        EncryptedPrivateKeyInfo info;
-        try {
-            info = new EncryptedPrivateKeyInfo(bytes);
-        } catch (IOException e) {
-            throw new InvalidKeySpecException("its encryption is not known: " + e.getMessage(), e);
-        }
-        // For the PBES2 scheme the parameters know the name of the cipher, the key's header
-        // doesn't.
-        String algorithm =
-                info.getAlgName().startsWith("PBEWith")
-                        ? info.getAlgName()
-                        : info.getAlgParameters().toString();
-        Cipher cipher = Cipher.getInstance(algorithm);
-        cipher.init(
-                Cipher.DECRYPT_MODE,
-                SecretKeyFactory.getInstance(algorithm)
-                        .generateSecret(new PBEKeySpec(password.toCharArray())),
-                info.getAlgParameters());
-        return info.getKeySpec(cipher);
-    }
-
     private static PrivateKey key(PKCS8EncodedKeySpec spec) throws GeneralSecurityException {
         for (String kind : KINDS) {
             try {
@@ -184,15 +134,9 @@ public final class PemFiles {
 
     /// The algorithm of an EC key, from the curve's name in its optional part `[0]`.
     private static byte[] curve(byte[] sec1) throws InvalidKeySpecException {
-        for (int i = 0; i + 3 < sec1.length; i++) {
-            int tag = sec1[i] & 0xFF;
-            int length = sec1[i + 1] & 0xFF;
-            if (tag == 0xA0
-                    && sec1[i + 2] == 0x06
-                    && length == (sec1[i + 3] & 0xFF) + 2
-                    && i + 2 + length <= sec1.length) {
-                byte[] oid = java.util.Arrays.copyOfRange(sec1, i + 2, i + 2 + length);
-                return der(0x30, decoded("BgcqhkjOPQIB"), oid);
+        for (Der part : Der.parse(sec1).children()) {
+            if (part.tag() == EC_PARAMETERS && Der.parse(part.content()).tag() == Der.OID) {
+                return Der.encode(Der.SEQUENCE, EC_PUBLIC_KEY_OID, part.content());
             }
         }
         throw new InvalidKeySpecException("the key does not name its curve");
@@ -200,28 +144,7 @@ public final class PemFiles {
 
     /// PKCS #8 around a key of an older form.
     private static byte[] wrapped(byte[] algorithm, byte[] key) {
-        return der(0x30, new byte[] {0x02, 0x01, 0x00}, algorithm, der(0x04, key));
-    }
-
-    private static byte[] der(int tag, byte[]... parts) {
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            content.writeBytes(part);
-        }
-        int length = content.size();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(tag);
-        if (length < 0x80) {
-            out.write(length);
-        } else if (length < 0x100) {
-            out.write(0x81);
-            out.write(length);
-        } else {
-            out.write(0x82);
-            out.write(length >> 8);
-            out.write(length);
-        }
-        out.writeBytes(content.toByteArray());
-        return out.toByteArray();
+        byte[] version = Der.encode(Der.INTEGER, new byte[] {0});
+        return Der.encode(Der.SEQUENCE, version, algorithm, Der.encode(Der.OCTET_STRING, key));
     }
 }
