@@ -34,6 +34,8 @@ final class SignIn {
                     "etcdserver: invalid auth token",
                     "etcdserver: revision of auth store is old");
 
+    private static final String AUTH_DISABLED = "etcdserver: authentication is not enabled";
+
     private volatile @Nullable Login login;
     private volatile @Nullable String token;
 
@@ -94,7 +96,7 @@ final class SignIn {
         return status.getDescription() != null && WHO_ARE_YOU.contains(status.getDescription());
     }
 
-    /// @return null when there is a new token; else what the server said
+    /// @return null when there is a new token, or the server wants none; else what the server said
     private @Nullable Status renew(Channel channel, Login who, Deadline by)
             throws InterruptedException {
         AuthenticateRequest request =
@@ -107,7 +109,13 @@ final class SignIn {
                 token = answer.getToken();
                 yield null;
             }
-            case Result.Failure<AuthenticateResponse>(Status status) -> status;
+            case Result.Failure<AuthenticateResponse>(Status status) -> {
+                if (!AUTH_DISABLED.equals(status.getDescription())) {
+                    yield status;
+                }
+                token = null;
+                yield null;
+            }
         };
     }
 

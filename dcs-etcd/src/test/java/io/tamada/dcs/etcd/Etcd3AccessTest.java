@@ -153,6 +153,21 @@ class Etcd3AccessTest {
     }
 
     @Test
+    @Tag("full")
+    void a_token_is_dropped_when_authentication_is_disabled() throws Exception {
+        EtcdServer server = withUsers();
+        Etcd3Store store = store(server, login("tamada", "open-sesame"));
+        Session session = session(store);
+        assertThat(leads(store, session)).isInstanceOf(WriteResult.Applied.class);
+
+        server.control("--user=root:admin-secret", "auth", "disable");
+        assertThat(leads(store, session)).isInstanceOf(WriteResult.Applied.class);
+
+        server.control("auth", "enable");
+        assertThat(leads(store, session)).isInstanceOf(WriteResult.Applied.class);
+    }
+
+    @Test
     void a_wrong_password_is_named_without_being_shown() throws Exception {
         EtcdServer server = withUsers();
         Etcd3Store store = store(server, login("tamada", "close-sesame"));
