@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
@@ -120,7 +121,10 @@ public final class HttpLine implements AutoCloseable {
                     new Reply.Silent("can't be connected to", false);
             case HttpTimeoutException _ -> new Reply.Silent(TOO_LATE, true);
             case null -> new Reply.Silent("no answer", true);
-            default -> new Reply.Silent("no answer: " + cause.getMessage(), true);
+            default ->
+                    new Reply.Silent(
+                            TlsFailures.describe(cause).orElse("no answer: " + cause.getMessage()),
+                            true);
         };
     }
 

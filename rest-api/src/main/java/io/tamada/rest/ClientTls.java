@@ -1,14 +1,16 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// TLS towards peers. Certificates and authorities that are renewed on disk count for the next
@@ -19,32 +21,40 @@ final class ClientTls {
 
     /// @throws IOException when a file can't be read: which one, and why
     static SSLContext context(PeerSettings settings, TimeSource time) throws IOException {
+        List<Path> files = new ArrayList<>();
         Path certfile = settings.certfile();
-        KeyManager[] keys =
-                certfile == null
-                        ? new KeyManager[0]
-                        : new KeyManager[] {
-                            new RenewedKeys(
-                                    certfile, settings.keyfile(), settings.keyfilePassword(), time)
-                        };
-        TrustManager trust =
-                switch (settings.verification()) {
-                    case NONE -> TlsManagers.lenient(null);
-                    // Peers are often called by address.
-                    case CHAIN -> TlsManagers.lenient(trust(settings.cafile(), time));
-                    case FULL -> trust(settings.cafile(), time);
-                };
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, new TrustManager[] {trust}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("TLS is not available: " + e.getMessage(), e);
+        if (certfile != null) {
+            files.add(certfile);
+            files.add(Objects.requireNonNullElse(settings.keyfile(), certfile));
         }
+        Path cafile = settings.cafile();
+        if (cafile != null && settings.verification() != PeerSettings.Verification.NONE) {
+            files.add(cafile);
+        }
+        return TlsManagers.renewing(
+                new RenewingFiles<>(
+                        files,
+                        time,
+                        ServerTls.CHECK_INTERVAL,
+                        () -> TlsManagers.context(keys(settings), trust(settings))));
     }
 
-    private static X509ExtendedTrustManager trust(@Nullable Path cafile, TimeSource time)
-            throws IOException {
-        return cafile == null ? TlsManagers.trustManager(null) : new RenewedTrust(cafile, time);
+    private static @Nullable KeyManager keys(PeerSettings settings) throws IOException {
+        Path certfile = settings.certfile();
+        return certfile == null
+                ? null
+                : TlsManagers.keyManager(
+                        certfile,
+                        Objects.requireNonNullElse(settings.keyfile(), certfile),
+                        settings.keyfilePassword());
+    }
+
+    private static TrustManager trust(PeerSettings settings) throws IOException {
+        return switch (settings.verification()) {
+            case NONE -> TlsManagers.lenient(null);
+            // Peers are often called by address.
+            case CHAIN -> TlsManagers.lenient(TlsManagers.trustManager(settings.cafile()));
+            case FULL -> TlsManagers.trustManager(settings.cafile());
+        };
     }
 }

@@ -1,38 +1,43 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.tls.RenewingFiles;
+import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.KeyManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// The server's side of TLS. A certificate that is renewed on disk is used by the next handshakes,
 /// without a restart.
 final class ServerTls {
 
+    /// Health checks make many handshakes, and not each of them has to read the files.
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private final RenewingFiles<SSLContext> contexts;
     private final SSLContext context;
-    private final RenewedKeys keys;
-    private final @Nullable RenewedTrust trust;
 
     /// @throws IOException when a file can't be read: which one, and why
     ServerTls(RestSettings.Tls settings, TimeSource time) throws IOException {
+        Path certfile = settings.certfile();
+        Path keyfile = Objects.requireNonNullElse(settings.keyfile(), certfile);
         Path cafile = settings.cafile();
-        keys =
-                new RenewedKeys(
-                        settings.certfile(), settings.keyfile(), settings.keyfilePassword(), time);
-        trust = cafile == null ? null : new RenewedTrust(cafile, time);
-        try {
-            context = SSLContext.getInstance("TLS");
-            context.init(
-                    new KeyManager[] {keys},
-                    trust == null ? null : new TrustManager[] {trust},
-                    null);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("TLS is not available: " + e.getMessage(), e);
-        }
+        contexts =
+                new RenewingFiles<>(
+                        cafile == null
+                                ? List.of(certfile, keyfile)
+                                : List.of(certfile, keyfile, cafile),
+                        time,
+                        CHECK_INTERVAL,
+                        () ->
+                                TlsManagers.context(
+                                        TlsManagers.keyManager(
+                                                certfile, keyfile, settings.keyfilePassword()),
+                                        cafile == null ? null : TlsManagers.trustManager(cafile)));
+        context = TlsManagers.renewing(contexts);
     }
 
     SSLContext context() {
@@ -43,9 +48,6 @@ final class ServerTls {
     ///
     /// @throws IOException when one can't be read: the former certificates stay in use
     void readAgain() throws IOException {
-        keys.readAgain();
-        if (trust != null) {
-            trust.readAgain();
-        }
+        contexts.refresh();
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -32,7 +33,9 @@ final class ConsulHttp implements AutoCloseable {
         this.token = settings.token();
         this.datacenter = settings.datacenter();
         this.line =
-                new HttpLine(settings.tls() == null ? null : settings.tls().context(), CONNECT_MAX);
+                new HttpLine(
+                        settings.tls() == null ? null : settings.tls().renewingContext(),
+                        CONNECT_MAX);
     }
 
     void use(@Nullable String changedToken) {
@@ -93,16 +96,15 @@ final class ConsulHttp implements AutoCloseable {
 
     /// What was wrong says more than that in the end there was no time.
     private static Answer explained(Answer last, String problem) {
-        return last instanceof Answer.Silent(String said, boolean sent)
-                        && said.equals(HttpLine.TOO_LATE)
-                        && !problem.isEmpty()
-                ? new Answer.Silent(problem, sent)
+        return last instanceof Answer.Silent(_, boolean sent) && !problem.isEmpty()
+                ? new Answer.Silent(problem(last, problem), sent)
                 : last;
     }
 
     private static String problem(Answer answer, String before) {
         return switch (answer) {
-            case Answer.Silent(String said, _) -> said.equals(HttpLine.TOO_LATE) ? before : said;
+            case Answer.Silent(String said, _) ->
+                    said.equals(HttpLine.TOO_LATE) ? before : TlsFailures.prevailing(before, said);
             case Answer.Answered answered -> answered.problem();
         };
     }

@@ -1,7 +1,6 @@
 package io.tamada.dcs.etcd;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -10,8 +9,13 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.tamada.dcs.tls.PemTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /// One connection to each server that is in use.
@@ -45,9 +48,17 @@ final class Channels implements AutoCloseable {
     /// A few messages a minute need no pool; gRPC's keeps 4 MB.
     private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);
 
+    private static final ApplicationProtocolConfig HTTP2 =
+            new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    ApplicationProtocolNames.HTTP_2);
+
     private final Servers servers;
     private final @Nullable PemTls tls;
     private final Map<Endpoint, ManagedChannel> open = new HashMap<>();
+    private @Nullable SslContext context;
     private boolean encrypted;
     private boolean closed;
 
@@ -94,27 +105,35 @@ final class Channels implements AutoCloseable {
                         .channelType(NioSocketChannel.class)
                         .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                         .disableRetry();
-        return (tls == null || !encrypted ? builder.usePlaintext() : encrypted(builder, tls))
+        return (tls == null || !encrypted
+                        ? builder.usePlaintext()
+                        : builder.sslContext(context(tls)))
                 .build();
     }
 
-    private static NettyChannelBuilder encrypted(NettyChannelBuilder builder, PemTls files) {
-        try {
-            SslContextBuilder context =
-                    GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            context.trustManager(files.trustManager());
-            X509ExtendedKeyManager own = files.keyManager();
-            if (own != null) {
-                context.keyManager(own);
+    /// The files are first read here, so that a member starts while they are being written.
+    private SslContext context(PemTls files) {
+        if (context == null) {
+            try {
+                context =
+                        new JdkSslContext(
+                                files.renewingContext(),
+                                true,
+                                Http2SecurityUtil.CIPHERS,
+                                SupportedCipherSuiteFilter.INSTANCE,
+                                HTTP2,
+                                ClientAuth.NONE,
+                                null,
+                                false);
+            } catch (IllegalArgumentException e) {
+                throw new UncheckedIOException(e.getMessage(), new IOException(e));
             }
-            return builder.sslContext(context.build());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return context;
     }
 
-    /// A server can't be reached. With TLS that may be for the sake of certificates: files that
-    /// were renewed count from the next connection on.
+    /// A server is unreachable. With TLS the channel is replaced, so that the next attempt reports
+    /// the result of a new handshake.
     synchronized void unreachable(Endpoint endpoint) {
         ManagedChannel channel = tls == null ? null : open.remove(endpoint);
         if (channel != null) {

@@ -5,6 +5,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.net.URI;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class Etcd2Http implements AutoCloseable {
 
     private static final Duration CONNECTING = Duration.ofSeconds(1);
-    private static final Duration CERTIFICATES_EVERY = Duration.ofSeconds(2);
     private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
     private static final Duration SHORTEST_TRY = Duration.ofMillis(300);
     private static final Etcd2Reply.Silent CLOSED =
@@ -37,12 +37,10 @@ final class Etcd2Http implements AutoCloseable {
     private final Servers servers;
     private final Discovery discovery;
     private final @Nullable ServiceLookup lookup;
-    private final @Nullable PemTls tls;
+    private final HttpLine line;
     private final TimeSource time;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Login login;
-    private volatile HttpLine line;
-    private long certificatesReadAt;
 
     /// @throws IllegalArgumentException when the files for TLS can't be used
     Etcd2Http(EtcdSettings settings, TimeSource time) {
@@ -52,15 +50,10 @@ final class Etcd2Http implements AutoCloseable {
                 settings.records() == null
                         ? null
                         : new ServiceLookup(settings.records(), servers, time);
-        this.tls = settings.tls();
         this.time = time;
         this.login = settings.login();
-        this.line = connected();
-        this.certificatesReadAt = time.nanos();
-    }
-
-    private HttpLine connected() {
-        return new HttpLine(tls == null ? null : tls.context(), CONNECTING);
+        PemTls tls = settings.tls();
+        this.line = new HttpLine(tls == null ? null : tls.renewingContext(), CONNECTING);
     }
 
     /// Says who we are as the changed settings do; their other values are not looked at.
@@ -106,7 +99,7 @@ final class Etcd2Http implements AutoCloseable {
                     return CLOSED;
                 }
                 Deadline own = harmless ? share(by, tries - i) : by;
-                reply = attempt(order.get(i % order.size()), call, own);
+                reply = prevailing(reply, attempt(order.get(i % order.size()), call, own));
                 if (!mayGoOn(reply, harmless)) {
                     return closed.getCount() == 0 ? CLOSED : reply;
                 }
@@ -114,13 +107,19 @@ final class Etcd2Http implements AutoCloseable {
             if (lookup != null) {
                 lookup.nobodyAnswered();
             }
-            renewCertificates();
             long pause = Math.min(by.remaining().toMillis(), ROUND_PAUSE.toMillis());
             if (closed.await(pause, TimeUnit.MILLISECONDS)) {
                 return CLOSED;
             }
         }
         return reply;
+    }
+
+    private static Etcd2Reply prevailing(Etcd2Reply earlier, Etcd2Reply later) {
+        return earlier instanceof Etcd2Reply.Silent before && later instanceof Etcd2Reply.Silent now
+                ? new Etcd2Reply.Silent(
+                        TlsFailures.prevailing(before.problem(), now.problem()), now.sent())
+                : later;
     }
 
     private static Deadline share(Deadline by, int triesLeft) {
@@ -152,23 +151,6 @@ final class Etcd2Http implements AutoCloseable {
             }
         }
         return reply;
-    }
-
-    /// That nobody answers may be for the sake of certificates: files that were renewed count from
-    /// now on.
-    private synchronized void renewCertificates() {
-        if (tls != null
-                && closed.getCount() > 0
-                && time.nanos() - certificatesReadAt >= CERTIFICATES_EVERY.toNanos()) {
-            certificatesReadAt = time.nanos();
-            HttpLine before = line;
-            try {
-                line = connected();
-                before.close();
-            } catch (IllegalArgumentException _) {
-                // Just being written: those that were read before go on to count.
-            }
-        }
     }
 
     private List<String> clientUrls(Endpoint server, Deadline by) throws InterruptedException {

@@ -1,9 +1,13 @@
 package io.tamada.dcs.etcd;
 
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
@@ -89,7 +93,7 @@ final class Etcd3Wire implements AutoCloseable {
                                 repeat,
                                 by,
                                 tries - i);
-                reply = attempt.reply();
+                reply = prevailing(reply, attempt.reply());
                 mayGoOn = attempt.mayGoOn();
             }
             if (mayGoOn && lookup != null) {
@@ -98,6 +102,12 @@ final class Etcd3Wire implements AutoCloseable {
             mayGoOn = mayGoOn && !pauseBeforeNextRound(by);
         }
         return closed.getCount() > 0 ? reply : new Reply.Silent<>("this store is closed");
+    }
+
+    private static <A> Reply<A> prevailing(Reply<A> earlier, Reply<A> later) {
+        return earlier instanceof Reply.Silent<A> before && later instanceof Reply.Silent<A> now
+                ? new Reply.Silent<>(TlsFailures.prevailing(before.problem(), now.problem()))
+                : later;
     }
 
     private List<Endpoint> servers(Deadline by) throws InterruptedException {
@@ -135,8 +145,9 @@ final class Etcd3Wire implements AutoCloseable {
             return new Attempt<>(new Reply.Silent<>(endpoint + ": " + e.getMessage()), true);
         }
         if (!isConnected(channel, share)) {
+            String problem = endpoint + whyUnreachable(channel, share);
             channels.unreachable(endpoint);
-            return new Attempt<>(new Reply.Silent<>(endpoint + " can't be reached"), true);
+            return new Attempt<>(new Reply.Silent<>(problem), true);
         }
         Deadline own = repeat == Repeat.HARMLESS ? share : by;
         Duration patience = own.remaining();
@@ -198,6 +209,24 @@ final class Etcd3Wire implements AutoCloseable {
                     DATA_LOSS ->
                     false;
         };
+    }
+
+    /// gRPC reveals why a channel has failed only in the status of a call, which fails at once.
+    private String whyUnreachable(ManagedChannel channel, Deadline by) throws InterruptedException {
+        Throwable cause = null;
+        if (servers.areEncrypted()
+                && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE
+                && Unary.call(
+                                channel,
+                                MaintenanceGrpc.getStatusMethod(),
+                                StatusRequest.getDefaultInstance(),
+                                by)
+                        instanceof Unary.Result.Failure<StatusResponse>(Status status)) {
+            cause = status.getCause();
+        }
+        return TlsFailures.describe(cause)
+                .map(failure -> ": " + failure)
+                .orElse(" can't be reached");
     }
 
     /// Waits until the connection stands.

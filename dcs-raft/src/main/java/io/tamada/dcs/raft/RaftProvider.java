@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import javax.net.ssl.SSLContext;
 
 /// Opens the embedded store from the `raft` section.
 ///
@@ -78,8 +79,9 @@ public final class RaftProvider implements DcsProvider {
                     "raft.password is not set: whoever reaches the raft port can read and change the cluster's state");
         }
         PemTls tls = settings.tls();
+        SSLContext context = tls == null ? null : tls.renewingContext();
         return new Network(
-                GroupSecret.of(settings.password()), tls == null ? null : new RenewedTls(tls));
+                GroupSecret.of(settings.password()), context == null ? null : () -> context);
     }
 
     static RaftStore node(RaftSettings settings, Network network, KeyPaths paths, TimeSource time) {

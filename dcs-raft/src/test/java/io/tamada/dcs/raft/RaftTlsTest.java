@@ -11,6 +11,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.Certificates;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,16 @@ class RaftTlsTest {
             write(first, "a");
             assertThat(keys(second)).containsExactly("a");
             isKeptOut(client(tls(file("ca"), signed(others, "stranger"))));
-            isKeptOut(client(tls(others.ca(), known)));
+            try (RaftStore distrustful = client(tls(others.ca(), known))) {
+                Eventually.await(
+                        "the failure is named",
+                        () ->
+                                distrustful
+                                        .range(in(1))
+                                        .toString()
+                                        .contains(
+                                                "TLS failure: the peer's certificate is not trusted"));
+            }
             isKeptOut(client(tls(file("ca"), ours().signExpired("expired").both())));
             isKeptOut(client(Map.of()));
             assertThat(keys(friend)).containsExactly("a");

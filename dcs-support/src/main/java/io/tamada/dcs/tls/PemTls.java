@@ -3,10 +3,10 @@ package io.tamada.dcs.tls;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.KeyManager;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +29,31 @@ public record PemTls(
     ///
     /// @throws IllegalArgumentException when one isn't what it should be
     public SSLContext context() {
+        return checked(this::load);
+    }
+
+    /// As [#context], and files that are renewed later apply to the connections made after that.
+    ///
+    /// @throws IllegalArgumentException when a file is unusable now
+    public SSLContext renewingContext() {
+        return checked(() -> TlsManagers.renewing(new RenewingFiles<>(files(), this::load)));
+    }
+
+    /// The files that are read.
+    public List<Path> files() {
+        return Stream.of(verifies ? ca : null, certificate, key).filter(Objects::nonNull).toList();
+    }
+
+    private SSLContext load() throws IOException {
+        return TlsManagers.context(keyManager(), trustManager());
+    }
+
+    private SSLContext checked(RenewingFiles.Loader<SSLContext> loader) {
         try {
-            X509ExtendedKeyManager own = keyManager();
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    own == null ? null : new KeyManager[] {own},
-                    new TrustManager[] {trustManager()},
-                    null);
-            return context;
+            return loader.load();
         } catch (FileSystemException e) {
             throw new IllegalArgumentException(section + ": can't read " + e, e);
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException(section + ": " + e.getMessage(), e);
         }
     }

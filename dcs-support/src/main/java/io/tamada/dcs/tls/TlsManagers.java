@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -91,5 +92,30 @@ public final class TlsManagers {
     /// @param chain looks at who signed it; null to trust everybody
     public static X509ExtendedTrustManager lenient(@Nullable X509ExtendedTrustManager chain) {
         return new LenientTrust(chain);
+    }
+
+    /// A context with these managers.
+    ///
+    /// @param keys null to present no certificate
+    /// @param trust null for the authorities that the Java runtime trusts
+    /// @throws IOException when the runtime has no TLS
+    public static SSLContext context(@Nullable KeyManager keys, @Nullable TrustManager trust)
+            throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    keys == null ? null : new KeyManager[] {keys},
+                    trust == null ? null : new TrustManager[] {trust},
+                    null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("TLS is not available: " + e.getMessage(), e);
+        }
+    }
+
+    /// A context that makes each engine and socket factory from the latest usable files. A socket
+    /// factory keeps the files that it was made from, so ask for one per connection.
+    public static SSLContext renewing(RenewingFiles<SSLContext> contexts) {
+        return new RenewingContext(contexts);
     }
 }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Asks other members, over one connection to each, made when needed. Nothing here blocks.
 public final class Caller implements AutoCloseable {
 
-    private static final System.Logger LOG = System.getLogger(Caller.class.getName());
     private static final int WAITING_MAX = 1024;
 
     private final Network network;
@@ -141,10 +140,10 @@ public final class Caller implements AutoCloseable {
     private final class Channel {
         private final Address to;
         private final Map<Long, Call> waiting = new LinkedHashMap<>();
+        private final Rejections rejections = new Rejections();
         private @Nullable Conversation current;
         private boolean connecting;
         private long lastId;
-        private String lastProblem = "";
 
         Channel(Address to) {
             this.to = to;
@@ -224,7 +223,6 @@ public final class Caller implements AutoCloseable {
         private synchronized List<Call> adopt(Link made) {
             Conversation begun = new Conversation(made);
             connecting = false;
-            lastProblem = "";
             current = begun;
             made.start(
                     new Link.Receiver() {
@@ -252,22 +250,14 @@ public final class Caller implements AutoCloseable {
         }
 
         private void giveUp(Exception cause) {
-            String problem =
-                    "cannot connect to "
-                            + to
-                            + ": "
-                            + (cause.getMessage() == null
-                                    ? cause.getClass().getSimpleName()
-                                    : cause.getMessage());
+            String context = "cannot connect to " + to;
+            String problem = context + ": " + Rejections.reason(cause);
+            rejections.log(context, cause);
             List<Call> failed;
             synchronized (this) {
                 connecting = false;
                 failed = new ArrayList<>(waiting.values());
                 waiting.clear();
-                if (cause instanceof WrongPasswordException && !lastProblem.equals(problem)) {
-                    LOG.log(System.Logger.Level.WARNING, problem);
-                }
-                lastProblem = problem;
             }
             failed.forEach(call -> call.failed(false, problem));
         }

@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -30,9 +31,9 @@ public final class Listener implements AutoCloseable {
     private final Map<Integer, Answerer> answerers = new ConcurrentHashMap<>();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final BlockingQueue<Socket> strangers = new ArrayBlockingQueue<>(STRANGERS_MAX);
+    private final Rejections rejections = new Rejections();
     private volatile @Nullable Thread accepting;
     private volatile boolean closed;
-    private volatile long warnedNanos = System.nanoTime() - 60_000_000_000L;
 
     /// A question that came in.
     ///
@@ -175,12 +176,9 @@ public final class Listener implements AutoCloseable {
     }
 
     private void turnAway(Socket socket, Exception why) {
-        long now = System.nanoTime();
-        if (why instanceof WrongPasswordException && now - warnedNanos > 60_000_000_000L) {
-            warnedNanos = now;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "turned away " + socket.getRemoteSocketAddress() + ": " + why.getMessage());
+        // A port check connects and hangs up, which TLS reports as a failed handshake.
+        if (!(why.getCause() instanceof EOFException)) {
+            rejections.log("turned away " + socket.getRemoteSocketAddress(), why);
         }
         hangUp(socket);
     }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// How a member makes connections into links, both ways, and the one place where tests can cut
 /// them.
+///
+/// With TLS both sides present a certificate that the authority signed. Its host name is not
+/// compared: the password proves that the other side belongs to the group.
 public final class Network {
 
     /// Nobody may take longer to connect and to prove who he is.

@@ -1,0 +1,37 @@
+package io.tamada.dcs.raft.wire;
+
+import io.tamada.dcs.tls.TlsFailures;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Logs failed handshakes that an operator has to fix, at most once a minute. Peers retry many
+/// times a second, and an unreachable peer is not worth a line.
+final class Rejections {
+
+    private static final System.Logger LOG = System.getLogger(Rejections.class.getName());
+    private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private long loggedNanos = System.nanoTime() - INTERVAL_NANOS;
+
+    /// Why a connection failed.
+    static String reason(Exception failure) {
+        return rejection(failure)
+                .or(() -> Optional.ofNullable(failure.getMessage()))
+                .orElse(failure.getClass().getSimpleName());
+    }
+
+    private static Optional<String> rejection(Exception failure) {
+        return failure instanceof WrongPasswordException
+                ? Optional.ofNullable(failure.getMessage())
+                : TlsFailures.describe(failure);
+    }
+
+    /// @param context the start of the line
+    synchronized void log(String context, Exception failure) {
+        long now = System.nanoTime();
+        if (now - loggedNanos >= INTERVAL_NANOS && rejection(failure).isPresent()) {
+            loggedNanos = now;
+            LOG.log(System.Logger.Level.WARNING, context + ": " + reason(failure));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.tamada.dcs.tls;
+
+import java.security.KeyManagementException;
+import java.security.SecureRandom;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLContextSpi;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLServerSocketFactory;
+import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+
+/// Passes every call on to the context of the latest files.
+///
+/// The whole context is replaced, not only its key and trust managers: a session that is resumed
+/// from the old cache would skip both, and keep the old certificate and authorities in force.
+final class RenewingContext extends SSLContext {
+
+    RenewingContext(RenewingFiles<SSLContext> contexts) {
+        super(new Delegate(contexts), contexts.get().getProvider(), "TLS");
+    }
+
+    private static final class Delegate extends SSLContextSpi {
+
+        private final RenewingFiles<SSLContext> contexts;
+
+        Delegate(RenewingFiles<SSLContext> contexts) {
+            this.contexts = contexts;
+        }
+
+        @Override
+        protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
+                throws KeyManagementException {
+            throw new KeyManagementException("this context is initialized from its files");
+        }
+
+        @Override
+        protected SSLSocketFactory engineGetSocketFactory() {
+            return contexts.get().getSocketFactory();
+        }
+
+        @Override
+        protected SSLServerSocketFactory engineGetServerSocketFactory() {
+            return contexts.get().getServerSocketFactory();
+        }
+
+        @Override
+        protected SSLEngine engineCreateSSLEngine() {
+            return contexts.get().createSSLEngine();
+        }
+
+        @Override
+        protected SSLEngine engineCreateSSLEngine(String host, int port) {
+            return contexts.get().createSSLEngine(host, port);
+        }
+
+        @Override
+        protected SSLSessionContext engineGetServerSessionContext() {
+            return contexts.get().getServerSessionContext();
+        }
+
+        @Override
+        protected SSLSessionContext engineGetClientSessionContext() {
+            return contexts.get().getClientSessionContext();
+        }
+
+        @Override
+        protected SSLParameters engineGetDefaultSSLParameters() {
+            return contexts.get().getDefaultSSLParameters();
+        }
+
+        @Override
+        protected SSLParameters engineGetSupportedSSLParameters() {
+            return contexts.get().getSupportedSSLParameters();
+        }
+    }
+}

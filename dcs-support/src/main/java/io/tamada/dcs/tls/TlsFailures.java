@@ -1,0 +1,61 @@
+package io.tamada.dcs.tls;
+
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a TLS failure from an unreachable server, in the same words for every backend.
+public final class TlsFailures {
+
+    private static final String PREFIX = "TLS failure: ";
+    private static final int MAX_CAUSES = 16;
+
+    private TlsFailures() {}
+
+    /// What went wrong, if the failure or one of its causes is one of TLS.
+    public static Optional<String> describe(@Nullable Throwable failure) {
+        List<Throwable> causes =
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .toList();
+        return causes.stream()
+                .filter(SSLException.class::isInstance)
+                .findFirst()
+                .map(tls -> PREFIX + reason(tls, causes.getLast()));
+    }
+
+    /// Of the problems of two attempts, the one to report: the later one, unless only the earlier
+    /// one is a TLS failure. The last attempt of a call often just runs out of time, and a server's
+    /// alert can be lost when it resets the connection.
+    public static String prevailing(String earlier, String later) {
+        return earlier.contains(PREFIX) && !later.contains(PREFIX) ? earlier : later;
+    }
+
+    private static String reason(Throwable tls, Throwable root) {
+        String message = String.valueOf(tls.getMessage());
+        return switch (root) {
+            case CertificateExpiredException _ ->
+                    "the peer's certificate has expired (" + root.getMessage() + ")";
+            case CertificateNotYetValidException _ ->
+                    "the peer's certificate is not valid yet (" + root.getMessage() + ")";
+            default -> {
+                if (message.contains("PKIX path")) {
+                    yield "the peer's certificate is not trusted (" + root.getMessage() + ")";
+                }
+                boolean rejected =
+                        message.contains("Received fatal alert")
+                                && (message.contains("certificate")
+                                        || message.contains("unknown_ca"));
+                // Netty appends the bytes that it received.
+                yield rejected
+                        ? "the peer rejects our certificate (" + message + ")"
+                        : message.replaceFirst("(not an SSL/TLS record):.*", "$1");
+            }
+        };
+    }
+}
