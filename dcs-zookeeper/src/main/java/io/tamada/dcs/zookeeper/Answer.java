@@ -14,11 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// @param code the server's answer, or why there is none
 /// @param results of the single operations, where the server got so far
 /// @param sent false when it is certain that no server has seen the request
-record Answer(Code code, @Nullable List<OpResult> results, boolean sent) {
+/// @param disconnection why there was no connection, or why it ended
+record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String disconnection) {
+
+    static final String NO_SERVER = "no ZooKeeper server answers";
 
     /// Refusals that say more than that a node is missing.
     private static final Set<Code> IN_ITSELF =
             EnumSet.of(Code.NOAUTH, Code.SESSIONCLOSEDREQUIRESASLAUTH);
+
+    private Answer(Code code, @Nullable List<OpResult> results, boolean sent) {
+        this(code, results, sent, sent ? "the connection was lost" : NO_SERVER);
+    }
 
     /// The library calls a session expired also when its connection was closed here while the
     /// request was on its way. So that tells nothing of the session: who connects again is told.
@@ -38,6 +45,11 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent) {
     /// There was no connection to send it over.
     static Answer unsent() {
         return new Answer(Code.CONNECTIONLOSS, null, false);
+    }
+
+    /// The same, for a known reason.
+    static Answer unsent(String reason) {
+        return new Answer(Code.CONNECTIONLOSS, null, false, reason);
     }
 
     /// The same for a connection whose session owns nothing.
@@ -65,7 +77,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent) {
 
     String problem() {
         return switch (cause()) {
-            case CONNECTIONLOSS -> sent ? "the connection was lost" : "no ZooKeeper server answers";
+            case CONNECTIONLOSS -> disconnection;
             case OPERATIONTIMEOUT -> "no answer in time";
             case NOAUTH ->
                     "not authorised: zookeeper.auth_data doesn't satisfy the key's access list";

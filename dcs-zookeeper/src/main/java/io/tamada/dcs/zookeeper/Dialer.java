@@ -28,13 +28,22 @@ final class Dialer {
 
     private final Supplier<List<InetSocketAddress>> servers;
     private final List<ZooKeeperSettings.Auth> auths;
+    private final @Nullable TlsConnector tls;
     private final ZKClientConfig config;
     private final AtomicReference<@Nullable InetSocketAddress> lastGood = new AtomicReference<>();
 
     Dialer(Supplier<List<InetSocketAddress>> servers, ZooKeeperSettings settings) {
         this.servers = servers;
         this.auths = settings.auths();
-        this.config = settings.clientConfig();
+        TlsFiles files = settings.tls();
+        this.tls = files == null ? null : new TlsConnector(files.context());
+        this.config = ZooKeeperSettings.clientConfig(tls);
+    }
+
+    /// Why there is no connection: a TLS failure if there was one, or else the given problem.
+    String explain(String problem) {
+        String failure = tls == null ? null : tls.problem();
+        return failure == null ? problem : failure;
     }
 
     /// A handle that keeps itself connected, with a session of no importance.
@@ -55,17 +64,17 @@ final class Dialer {
     /// @param session 0 for a new one
     Dial dial(long session, byte[] password, int timeoutMillis, Deadline by)
             throws InterruptedException {
-        String problem = "no ZooKeeper server answers";
+        String problem = Answer.NO_SERVER;
         while (true) {
             List<InetSocketAddress> candidates = servers.get();
             if (by.hasPassed()) {
-                return new Dial.Failed(problem);
+                return new Dial.Failed(explain(problem));
             }
             InetSocketAddress good = lastGood.get();
             int first = good == null ? 0 : Math.max(0, candidates.indexOf(good));
             for (int i = 0; i < candidates.size(); i++) {
                 if (by.hasPassed()) {
-                    return new Dial.Failed(problem);
+                    return new Dial.Failed(explain(problem));
                 }
                 InetSocketAddress server = candidates.get((first + i) % candidates.size());
                 boolean alone = candidates.size() == 1;

@@ -101,8 +101,8 @@ final class LeaseSession {
                 case Dial.Expired _ -> {
                     return new Outcome.Gone();
                 }
-                case Dial.Failed _ -> {
-                    return new Outcome.Done(Answer.unsent());
+                case Dial.Failed(String problem) -> {
+                    return new Outcome.Done(Answer.unsent(problem));
                 }
                 case Dial.Connected(Line fresh) -> {
                     Answer agreed = fresh.multi(List.of(Op.check(check, -1)), by);
@@ -175,8 +175,8 @@ final class LeaseSession {
                 case Dial.Expired _ -> {
                     return new Outcome.Gone();
                 }
-                case Dial.Failed _ -> {
-                    return new Outcome.Done(Answer.unsent());
+                case Dial.Failed(String problem) -> {
+                    return new Outcome.Done(Answer.unsent(problem));
                 }
                 case Dial.Connected(Line open) -> {
                     Answer answer = call.over(open);

@@ -28,6 +28,7 @@ final class WorkLine implements AutoCloseable {
         Answer over(ZooKeeper connection) throws InterruptedException;
     }
 
+    private final Dialer dialer;
     private final CuratorFramework curator;
     private final Consumer<@Nullable ZooKeeper> listener;
     private final ReentrantLock lock = new ReentrantLock();
@@ -56,6 +57,7 @@ final class WorkLine implements AutoCloseable {
             EnsembleProvider servers,
             Duration timeout,
             Consumer<@Nullable ZooKeeper> listener) {
+        this.dialer = dialer;
         this.listener = listener;
         int millis = (int) timeout.toMillis();
         this.curator =
@@ -64,13 +66,13 @@ final class WorkLine implements AutoCloseable {
                         .sessionTimeoutMs(millis)
                         .connectionTimeoutMs(millis)
                         .retryPolicy(new RetryOneTime(1))
-                        .zookeeperFactory((hosts, wanted, watcher, _) ->
-                                opened(dialer, hosts, wanted, watcher))
+                        .zookeeperFactory(
+                                (hosts, wanted, watcher, _) -> opened(hosts, wanted, watcher))
                         .build();
         curator.start();
     }
 
-    private ZooKeeper opened(Dialer dialer, String hosts, int timeoutMillis, Watcher watcher)
+    private ZooKeeper opened(String hosts, int timeoutMillis, Watcher watcher)
             throws java.io.IOException {
         Handle[] self = new Handle[1];
         lock.lock();
@@ -157,7 +159,7 @@ final class WorkLine implements AutoCloseable {
         while (true) {
             ZooKeeper now = connected(by);
             if (now == null) {
-                return Answer.unsent();
+                return Answer.unsent(dialer.explain(Answer.NO_SERVER));
             }
             long before = answers;
             Answer answer = call.over(now).withoutSession();

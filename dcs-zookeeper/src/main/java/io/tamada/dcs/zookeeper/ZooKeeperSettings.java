@@ -64,17 +64,16 @@ record ZooKeeperSettings(
                 List.of(), reader.acls(), reader.auths(), TlsFiles.of(reader.section()));
     }
 
-    ZKClientConfig clientConfig() {
-        ZKClientConfig config = new ZKClientConfig();
+    /// @param connector null without TLS
+    static ZKClientConfig clientConfig(@Nullable TlsConnector connector) {
+        ZKClientConfig config =
+                connector == null ? new ZKClientConfig() : new TlsClientConfig(connector);
         boolean login = System.getProperty("java.security.auth.login.config") != null;
         // A name looked up in reverse costs time, and without a login nobody needs it.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(login));
         if (login && config.getProperty(X509Util.FIPS_MODE_PROPERTY) == null) {
             // The library's standard forbids logins by name and password.
             config.setProperty(X509Util.FIPS_MODE_PROPERTY, "false");
-        }
-        if (tls != null) {
-            tls.configure(config);
         }
         return config;
     }

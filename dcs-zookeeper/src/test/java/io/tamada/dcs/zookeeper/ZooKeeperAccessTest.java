@@ -1,6 +1,7 @@
 package io.tamada.dcs.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Range;
@@ -15,6 +16,7 @@ import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.server.ZooKeeperServer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,6 +212,11 @@ class ZooKeeperAccessTest {
         encrypted.put("key_password", "geheim");
         works(store(encrypted));
 
+        encrypted.put("key_password", "incorrect");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> store(encrypted))
+                .withMessageContaining("client.encrypted.key: the private key can't be read");
+
         Map<String, @Nullable Object> nameless = new HashMap<>(section);
         nameless.remove("cert");
         nameless.remove("key");
@@ -233,57 +240,38 @@ class ZooKeeperAccessTest {
         section.put("use_ssl", true);
         section.put("cacert", authority.ca().toString());
         section.put("cert", client.both().toString());
-        assertThat(problem(store(section))).isNotEmpty();
+        awaitProblem(store(section), "No subject alternative names matching");
         section.put("verify", false);
-        assertThat(readsByItself(section)).isTrue();
+        works(store(section));
+        section.put("cacert", Certificates.authority(folder("other")).ca().toString());
+        awaitProblem(store(section), "not trusted");
     }
 
-    /// In a process of its own, because the library decides once for a process.
-    private static boolean readsByItself(Map<String, @Nullable Object> section) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.add(ReadByItself.class.getName());
-        section.forEach((key, value) -> command.add(key + "=" + value));
-        return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
-    }
-
-    /// A program that reads once from the store its arguments describe.
-    static final class ReadByItself {
-
-        private ReadByItself() {}
-
-        public static void main(String[] settings) throws Exception {
-            Map<String, Object> section = new HashMap<>();
-            for (String setting : settings) {
-                int equals = setting.indexOf('=');
-                section.put(setting.substring(0, equals), setting.substring(equals + 1));
-            }
-            try (ZooKeeperStore store = Stores.open(ConfigDocument.of(section), PATHS)) {
-                System.exit(store.range(soon()) instanceof Range.Seen ? 0 : 1);
-            }
-        }
+    private static void awaitProblem(ZooKeeperStore store, String text) {
+        Eventually.await("the problem is named: " + text, () -> problem(store).contains(text));
     }
 
     /// A server with a plain port and one for TLS that asks for certificates.
     private ZooKeeperServer secure(Certificates authority, Certificates.Signed own, int port)
             throws Exception {
-        return closing(
-                        ZooKeeperServer.single(
-                                folder("server"),
-                                List.of(),
-                                """
-                                secureClientPort=%d
-                                secureClientPortAddress=127.0.0.1
-                                serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
-                                authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider
-                                ssl.keyStore.location=%s
-                                ssl.keyStore.type=PEM
-                                ssl.trustStore.location=%s
-                                ssl.trustStore.type=PEM
-                                """
-                                        .formatted(port, own.both(), authority.ca())))
-                .start()
-                .serving();
+        return closing(tlsServer(folder("server"), authority.ca(), own, port)).start().serving();
+    }
+
+    static ZooKeeperServer tlsServer(Path folder, Path ca, Certificates.Signed own, int port)
+            throws IOException {
+        return ZooKeeperServer.single(
+                folder,
+                List.of(),
+                """
+                secureClientPort=%d
+                secureClientPortAddress=127.0.0.1
+                serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+                authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider
+                ssl.keyStore.location=%s
+                ssl.keyStore.type=PEM
+                ssl.trustStore.location=%s
+                ssl.trustStore.type=PEM
+                """
+                        .formatted(port, own.both(), ca));
     }
 }
