@@ -1,50 +1,109 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/// Learns of other servers from the member list: after the first answer, and now and then
-/// afterwards.
+/// Learns of other servers from the member list: after the first answer, when another server has
+/// taken over, and every few minutes. The request runs on its own thread, so that a slow list does
+/// not use up the time of a lease renewal.
 final class Discovery {
 
-    /// How long the list may be waited for.
-    static final Duration PATIENCE = Duration.ofMillis(500);
+    static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
-    /// At one call in five seconds that is every quarter of an hour.
-    private static final int EVERY_CALLS = 180;
+    /// Doubles with each failure, up to the refresh interval.
+    static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// The first call waits a little for the list, since one server may be all that is known.
+    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
     private final Servers servers;
     private final boolean wanted;
-    private final AtomicInteger calls = new AtomicInteger();
+    private final TimeSource time;
+    private @Nullable Endpoint lastAsked;
+    private boolean running;
+    private long finishedAt;
+    private Duration interval = Duration.ZERO;
+    private Duration retryInterval = RETRY_INTERVAL;
 
-    Discovery(Servers servers, boolean wanted) {
+    Discovery(Servers servers, boolean wanted, TimeSource time) {
         this.servers = servers;
         this.wanted = wanted;
+        this.time = time;
+        this.finishedAt = time.nanos();
     }
 
-    /// Asks a server for all URLs at which they answer clients.
+    /// Asks a server for the client URLs of the voting members.
     interface MemberList {
-        List<String> clientUrls() throws InterruptedException;
+        /// @return empty when the server does not tell
+        List<String> clientUrls(Deadline by) throws InterruptedException;
     }
 
-    /// A server has just answered.
-    void look(MemberList list) throws InterruptedException {
-        if (!wanted || calls.getAndIncrement() % EVERY_CALLS != 0) {
-            return;
+    /// A server has just answered a call.
+    ///
+    /// @param by the deadline of that call
+    void answered(Endpoint server, MemberList list, Deadline by) throws InterruptedException {
+        boolean first;
+        synchronized (this) {
+            if (!isDue(server)) {
+                return;
+            }
+            first = lastAsked == null;
+            lastAsked = server;
+            running = true;
         }
+        Thread request = Thread.ofVirtual().name("etcd-discovery").start(() -> refresh(list));
+        if (first) {
+            var _ = request.join(by.within(FIRST_WAIT).remaining());
+        }
+    }
+
+    private boolean isDue(Endpoint server) {
+        boolean moved = lastAsked != null && !lastAsked.equals(server);
+        Duration wait = moved ? RETRY_INTERVAL : interval;
+        return wanted && !running && time.nanos() - finishedAt >= wait.toNanos();
+    }
+
+    private void refresh(MemberList list) {
+        List<Endpoint> found = List.of();
+        try {
+            found = endpoints(list.clientUrls(Deadline.after(time, TIMEOUT)));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            finished(found);
+        }
+    }
+
+    private synchronized void finished(List<Endpoint> found) {
+        running = false;
+        finishedAt = time.nanos();
+        if (found.isEmpty()) {
+            // A user who may not see the list goes on with the known servers.
+            interval = retryInterval;
+            Duration doubled = retryInterval.multipliedBy(2);
+            retryInterval = doubled.compareTo(REFRESH_INTERVAL) < 0 ? doubled : REFRESH_INTERVAL;
+        } else {
+            servers.learn(found);
+            interval = REFRESH_INTERVAL;
+            retryInterval = RETRY_INTERVAL;
+        }
+    }
+
+    private static List<Endpoint> endpoints(List<String> urls) {
         List<Endpoint> found = new ArrayList<>();
-        for (String url : list.clientUrls()) {
+        for (String url : urls) {
             try {
                 found.add(Endpoint.ofUrl(url, Endpoint.STANDARD_PORT));
-            } catch (IllegalArgumentException e) {
-                // A socket in the file system, or nothing that we understand.
+            } catch (IllegalArgumentException _) {
+                // A Unix-domain socket, or nothing that we understand.
             }
         }
-        // Who may not see the list goes on with the servers that there are.
-        if (!found.isEmpty()) {
-            servers.learn(found);
-        }
+        return found;
     }
 }

@@ -45,7 +45,7 @@ final class Etcd2Http implements AutoCloseable {
     /// @throws IllegalArgumentException when the files for TLS can't be used
     Etcd2Http(EtcdSettings settings, TimeSource time) {
         this.servers = new Servers(settings.endpoints(), settings.tls() != null);
-        this.discovery = new Discovery(servers, settings.discovers());
+        this.discovery = new Discovery(servers, settings.discovers(), time);
         this.lookup =
                 settings.records() == null
                         ? null
@@ -141,7 +141,7 @@ final class Etcd2Http implements AutoCloseable {
         switch (reply) {
             case Etcd2Reply.Answered answered when !answered.isInTrouble() -> {
                 servers.prefer(server);
-                discovery.look(() -> clientUrls(server, by));
+                discovery.answered(server, within -> clientUrls(server, within), by);
             }
             case Etcd2Reply.Answered _ -> servers.leave(server);
             case Etcd2Reply.Silent(_, boolean sent) -> {
@@ -155,8 +155,7 @@ final class Etcd2Http implements AutoCloseable {
 
     private List<String> clientUrls(Endpoint server, Deadline by) throws InterruptedException {
         Call members = new Call("GET", "/v2/members", Map.of(), null);
-        return once(server, members, by.within(Discovery.PATIENCE))
-                        instanceof Etcd2Reply.Answered answered
+        return once(server, members, by) instanceof Etcd2Reply.Answered answered
                 ? answered.clientUrls()
                 : List.of();
     }

@@ -29,8 +29,6 @@ final class Etcd3Wire implements AutoCloseable {
     /// A connection over which nothing came for so long is given up.
     private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
 
-    private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
-
     private final Servers servers;
     private final Channels channels;
     private final SignIn signIn;
@@ -48,7 +46,7 @@ final class Etcd3Wire implements AutoCloseable {
         this.servers = new Servers(settings.endpoints(), settings.tls() != null);
         this.channels = new Channels(servers, settings.tls());
         this.signIn = new SignIn(settings.login());
-        this.discovery = new Discovery(servers, settings.discovers());
+        this.discovery = new Discovery(servers, settings.discovers(), time);
         this.time = time;
         this.lookup =
                 settings.records() == null
@@ -154,61 +152,38 @@ final class Etcd3Wire implements AutoCloseable {
         Unary.Result<A> result = signIn.call(channel, method, request, own);
         if (result instanceof Unary.Result.Answer<A>(A answer)) {
             servers.prefer(endpoint);
-            discovery.look(() -> signIn.clientUrls(channel, by.within(Discovery.PATIENCE)));
+            discovery.answered(endpoint, within -> signIn.clientUrls(channel, within), by);
             return new Attempt<>(new Reply.Answered<>(answer), false);
         }
         Status status = ((Unary.Result.Failure<A>) result).status();
         String problem = endpoint + ": " + Unary.words(status);
-        if (isOverloaded(status)) {
-            servers.leave(endpoint);
-            return new Attempt<>(new Reply.Silent<>(problem), true);
-        }
-        if (isDenial(status)) {
-            return new Attempt<>(new Reply.Denied<>(status, problem), false);
-        }
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                && patience.compareTo(DROPPED_AFTER) >= 0) {
-            channels.drop(endpoint);
-        }
-        return new Attempt<>(new Reply.Silent<>(problem), repeat == Repeat.HARMLESS);
+        return switch (Verdict.of(status)) {
+            case DENIED -> {
+                // No call of ours has a precondition that can fail: it is the server's state.
+                if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+                    servers.leave(endpoint);
+                }
+                yield new Attempt<>(new Reply.Denied<>(status, problem), false);
+            }
+            case CANNOT_SERVE -> {
+                servers.leave(endpoint);
+                yield new Attempt<>(new Reply.Silent<>(problem), true);
+            }
+            case UNKNOWN -> {
+                if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                    servers.leave(endpoint);
+                } else if (patience.compareTo(DROPPED_AFTER) >= 0) {
+                    channels.drop(endpoint);
+                }
+                yield new Attempt<>(new Reply.Silent<>(problem), repeat == Repeat.HARMLESS);
+            }
+        };
     }
 
     private Deadline share(Deadline by, int triesLeft) {
         Duration left = by.remaining();
         Duration part = left.dividedBy(triesLeft);
         return by.within(part.compareTo(SHORTEST_TRY) < 0 ? SHORTEST_TRY : part);
-    }
-
-    /// A server that is behind with its work turns requests away before it does anything. Another
-    /// one may have caught up.
-    private static boolean isOverloaded(Status status) {
-        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-                && TOO_MANY_REQUESTS.equals(status.getDescription());
-    }
-
-    /// What the server decided by itself, without having done anything.
-    private static boolean isDenial(Status status) {
-        return switch (status.getCode()) {
-            case NOT_FOUND,
-                    ALREADY_EXISTS,
-                    INVALID_ARGUMENT,
-                    FAILED_PRECONDITION,
-                    OUT_OF_RANGE,
-                    PERMISSION_DENIED,
-                    UNAUTHENTICATED,
-                    UNIMPLEMENTED,
-                    RESOURCE_EXHAUSTED ->
-                    true;
-            case OK,
-                    CANCELLED,
-                    UNKNOWN,
-                    DEADLINE_EXCEEDED,
-                    ABORTED,
-                    INTERNAL,
-                    UNAVAILABLE,
-                    DATA_LOSS ->
-                    false;
-        };
     }
 
     /// gRPC reveals why a channel has failed only in the status of a call, which fails at once.

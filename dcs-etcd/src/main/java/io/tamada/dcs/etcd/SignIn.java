@@ -70,7 +70,7 @@ final class SignIn {
         return result;
     }
 
-    /// Where the servers say that they answer clients; empty when they don't tell.
+    /// Where the voting members answer clients; empty when they don't tell.
     List<String> clientUrls(Channel channel, Deadline by) throws InterruptedException {
         return call(
                                 channel,
@@ -79,6 +79,7 @@ final class SignIn {
                                 by)
                         instanceof Result.Answer<MemberListResponse>(MemberListResponse list)
                 ? list.getMembersList().stream()
+                        .filter(member -> !member.getIsLearner())
                         .flatMap(member -> member.getClientURLsList().stream())
                         .toList()
                 : List.of();

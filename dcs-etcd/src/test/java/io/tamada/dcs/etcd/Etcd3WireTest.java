@@ -18,24 +18,28 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Calls to servers that say what a real one says too rarely to wait for.
 class Etcd3WireTest {
 
-    /// @param refusal empty for a server that does what it is asked to
     private static Server server(String refusal) throws IOException {
+        return server(
+                refusal.isEmpty() ? Status.OK : Status.RESOURCE_EXHAUSTED.withDescription(refusal));
+    }
+
+    /// @param refusal `OK` for a server that does what it is asked to
+    private static Server server(Status refusal) throws IOException {
         KVGrpc.KVImplBase keys =
                 new KVGrpc.KVImplBase() {
                     @Override
                     public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
-                        if (refusal.isEmpty()) {
+                        if (refusal.isOk()) {
                             answer.onNext(TxnResponse.getDefaultInstance());
                             answer.onCompleted();
                         } else {
-                            answer.onError(
-                                    Status.RESOURCE_EXHAUSTED
-                                            .withDescription(refusal)
-                                            .asRuntimeException());
+                            answer.onError(refusal.asRuntimeException());
                         }
                     }
                 };
@@ -46,15 +50,45 @@ class Etcd3WireTest {
                 .start();
     }
 
-    private static Reply<TxnResponse> written(Server... servers) throws InterruptedException {
+    private static Etcd3Wire wire(Server... servers) {
         List<Integer> ports = List.of(servers).stream().map(Server::getPort).toList();
-        EtcdSettings settings = EtcdSettings.of("etcd3", Stores.section(ports));
-        try (Etcd3Wire wire = new Etcd3Wire(settings, Stores.TIME)) {
-            return wire.call(
-                    KVGrpc.getTxnMethod(),
-                    TxnRequest.getDefaultInstance(),
-                    Etcd3Wire.Repeat.NEVER,
-                    Deadline.after(Stores.TIME, Eventually.scaled(Duration.ofSeconds(5))));
+        return new Etcd3Wire(EtcdSettings.of("etcd3", Stores.section(ports)), Stores.TIME);
+    }
+
+    private static Reply<TxnResponse> written(Server... servers) throws InterruptedException {
+        try (Etcd3Wire wire = wire(servers)) {
+            return written(wire);
+        }
+    }
+
+    private static Reply<TxnResponse> written(Etcd3Wire wire) throws InterruptedException {
+        return wire.call(
+                KVGrpc.getTxnMethod(),
+                TxnRequest.getDefaultInstance(),
+                Etcd3Wire.Repeat.NEVER,
+                Deadline.after(Stores.TIME, Eventually.scaled(Duration.ofSeconds(20))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FAILED_PRECONDITION, etcdserver: rpc not supported for learner, true",
+        "UNAVAILABLE, etcdserver: rpc not supported for learner, true",
+        "FAILED_PRECONDITION, etcdserver: not capable, true",
+        "UNIMPLEMENTED, HTTP status code 404, true",
+        "FAILED_PRECONDITION, etcdserver: something new, false",
+        "UNAVAILABLE, etcdserver: no leader, false",
+        "UNAVAILABLE, etcdserver: request timed out, false",
+        "DATA_LOSS, etcdserver: corrupt cluster, false"
+    })
+    void a_server_that_cannot_serve_is_left_and_only_an_unproposed_write_is_repeated(
+            Status.Code code, String description, boolean repeated) throws Exception {
+        Server failing = server(code.toStatus().withDescription(description));
+        Server well = server(Status.OK);
+        try (Etcd3Wire wire = wire(failing, well)) {
+            assertThat(written(wire) instanceof Reply.Answered).isEqualTo(repeated);
+            assertThat(written(wire)).isInstanceOf(Reply.Answered.class);
+        } finally {
+            List.of(failing, well).forEach(Server::shutdownNow);
         }
     }
 

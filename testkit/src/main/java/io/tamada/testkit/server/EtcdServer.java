@@ -44,6 +44,16 @@ public final class EtcdServer extends ServerProcess {
         return servers;
     }
 
+    /// Adds a learner to the cluster of this server, which is running alone. The learner is not
+    /// started.
+    public EtcdServer addLearner(Path folder) throws IOException, InterruptedException {
+        EtcdServer learner =
+                new EtcdServer(folder, "learner", List.of("--initial-cluster-state=existing"));
+        control("member", "add", learner.name, "--learner", "--peer-urls=" + learner.peerUrl());
+        learner.cluster = cluster + "," + learner.cluster;
+        return learner;
+    }
+
     @Override
     public int port() {
         return clientPort;

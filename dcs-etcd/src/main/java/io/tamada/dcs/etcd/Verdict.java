@@ -1,0 +1,56 @@
+package io.tamada.dcs.etcd;
+
+import io.grpc.Status;
+import java.util.Set;
+
+/// What a failed call says about the request and the server. The codes are those of `rpctypes` in
+/// etcd's API.
+enum Verdict {
+
+    /// Nothing was done, and every server would answer the same.
+    DENIED,
+
+    /// Nothing was done, and another server may accept the request.
+    CANNOT_SERVE,
+
+    /// The request may have been carried out.
+    UNKNOWN;
+
+    /// Sent before a request is proposed. They are matched by text because their codes differ
+    /// between releases: a learner answers `UNAVAILABLE` in 3.4 and `FAILED_PRECONDITION` in 3.6.
+    private static final Set<String> TURNED_AWAY =
+            Set.of(
+                    "etcdserver: rpc not supported for learner",
+                    "etcdserver: not capable",
+                    "etcdserver: not leader",
+                    "etcdserver: too many requests");
+
+    static Verdict of(Status status) {
+        String description = status.getDescription();
+        if (description != null && TURNED_AWAY.contains(description)) {
+            return CANNOT_SERVE;
+        }
+        return switch (status.getCode()) {
+            // Also an HTTP 404 from whatever has taken over the address.
+            case UNIMPLEMENTED -> CANNOT_SERVE;
+            case NOT_FOUND,
+                    ALREADY_EXISTS,
+                    INVALID_ARGUMENT,
+                    FAILED_PRECONDITION,
+                    OUT_OF_RANGE,
+                    PERMISSION_DENIED,
+                    UNAUTHENTICATED,
+                    RESOURCE_EXHAUSTED ->
+                    DENIED;
+            case OK,
+                    CANCELLED,
+                    UNKNOWN,
+                    DEADLINE_EXCEEDED,
+                    ABORTED,
+                    INTERNAL,
+                    UNAVAILABLE,
+                    DATA_LOSS ->
+                    UNKNOWN;
+        };
+    }
+}
