@@ -57,8 +57,10 @@ public final class ZooKeeperProvider implements DcsProvider {
             TimeSource time) {
         LibraryNoise.quieten();
         ZooKeeperSettings settings = ZooKeeperSettings.of(name, section);
+        // The chroot is a prefix of our paths, so that it is created like any other parent node.
+        KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);
         return new ZooKeeperStore(
-                new Layout(paths, settings.acls()),
+                new Layout(rooted, settings.acls()),
                 new Dialer(settings::servers, settings),
                 new FixedEnsembleProvider(
                         ZooKeeperSettings.connectString(settings.servers()), false),

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.common.X509Util;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -17,10 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// A section of ours, checked.
 ///
 /// @param servers the configured ones
+/// @param chroot the node below which all paths lie; empty for the root
 /// @param acls of every node that is created
 /// @param tls null without TLS
 record ZooKeeperSettings(
-        List<InetSocketAddress> servers, List<ACL> acls, List<Auth> auths, @Nullable TlsFiles tls) {
+        List<InetSocketAddress> servers,
+        String chroot,
+        List<ACL> acls,
+        List<Auth> auths,
+        @Nullable TlsFiles tls) {
 
     static final int PORT = 2181;
 
@@ -54,14 +61,18 @@ record ZooKeeperSettings(
     static ZooKeeperSettings of(String name, ConfigDocument section) {
         Reader reader = new Reader(new StoreSection(name, section));
         return new ZooKeeperSettings(
-                reader.servers(), reader.acls(), reader.auths(), TlsFiles.of(reader.section()));
+                reader.servers(),
+                reader.chroot(),
+                reader.acls(),
+                reader.auths(),
+                TlsFiles.of(reader.section()));
     }
 
     /// Reads a section that doesn't say itself which servers there are.
     static ZooKeeperSettings withoutServers(String name, ConfigDocument section) {
         Reader reader = new Reader(new StoreSection(name, section));
         return new ZooKeeperSettings(
-                List.of(), reader.acls(), reader.auths(), TlsFiles.of(reader.section()));
+                List.of(), "", reader.acls(), reader.auths(), TlsFiles.of(reader.section()));
     }
 
     /// @param connector null without TLS
@@ -94,12 +105,37 @@ record ZooKeeperSettings(
     private record Reader(StoreSection section) {
 
         List<InetSocketAddress> servers() {
-            List<String> hosts = section.list("hosts");
+            String all = String.join(",", section.list("hosts"));
+            List<String> hosts =
+                    Stream.of(all.substring(0, all.length() - chroot().length()).split(","))
+                            .filter(host -> !host.isEmpty())
+                            .toList();
             if (hosts.isEmpty()) {
                 throw section.wrong(
                         "hosts", "is missing: give one server or several, as host:port");
             }
             return hosts.stream().map(this::server).toList();
+        }
+
+        /// As in ZooKeeper's connection strings, one path follows the last server.
+        String chroot() {
+            String all = String.join(",", section.list("hosts"));
+            int slash = all.indexOf('/');
+            String chroot = slash < 0 ? "" : all.substring(slash);
+            if (chroot.contains(",") || !(chroot.isEmpty() || isPath(chroot))) {
+                throw section.wrong(
+                        "hosts", "'" + all + "' is not of the form host:port,host:port/chroot");
+            }
+            return chroot;
+        }
+
+        private static boolean isPath(String text) {
+            try {
+                PathUtils.validatePath(text.replaceFirst("(?<=.)/$", ""));
+                return true;
+            } catch (IllegalArgumentException _) {
+                return false;
+            }
         }
 
         private InetSocketAddress server(String text) {

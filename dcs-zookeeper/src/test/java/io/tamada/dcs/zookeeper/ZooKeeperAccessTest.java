@@ -141,6 +141,28 @@ class ZooKeeperAccessTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void keys_lie_below_the_chroot_where_the_client_library_finds_them() throws Exception {
+        ZooKeeperServer server =
+                closing(ZooKeeperServer.single(folder("server"))).start().serving();
+        String hosts = "127.0.0.1:" + server.port() + "/tenants/one";
+        ZooKeeperStore store = store(Map.of("hosts", hosts));
+        Set<Hint> heard = ConcurrentHashMap.newKeySet();
+        store.watch(heard::add);
+        works(store);
+
+        ZooKeeper other = closing(new ZooKeeper(hosts, 20_000, _ -> {}));
+        Eventually.await(
+                "the change of another client is heard",
+                () -> {
+                    heard.clear();
+                    other.setData("/service/access/config", Layout.bytes("theirs"), -1);
+                    return store.range(soon()).toString().contains("theirs")
+                            && heard.contains(Hint.CONFIG);
+                });
+    }
+
     private static Map<String, @Nullable Object> withPassword(
             Map<String, @Nullable Object> section, String password) throws Exception {
         Map<String, @Nullable Object> changed = new HashMap<>(section);

@@ -34,6 +34,20 @@ class ZooKeeperSettingsTest {
     }
 
     @Test
+    void a_chroot_follows_the_last_host() {
+        for (Object hosts :
+                List.of("a:1,b/x/y", List.of("a:1", "b/x/y"), List.of("a:1", "b", "/x/y"))) {
+            assertThat(servers(hosts)).isEqualTo("a:1,b:2181");
+            assertThat(of(Map.of("hosts", hosts)).chroot()).isEqualTo("/x/y");
+        }
+        assertThat(servers("[::1]:3/")).isEqualTo("[::1]:3");
+        for (String hosts : List.of("a/x,b/x", "a/x/../y", "zk://a:1")) {
+            wrong(Map.of("hosts", hosts), "hosts: '" + hosts + "' is not of the form");
+        }
+        wrong(Map.of("hosts", "/x"), "hosts: is missing");
+    }
+
+    @Test
     void what_is_no_host_is_told_of() {
         wrong(Map.of(), "hosts: is missing");
         wrong(Map.of("hosts", "a:b"), "hosts: 'a:b' is not host:port");
