@@ -2,8 +2,10 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.log.SegmentLog;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.GroupId;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class DataFolder implements AutoCloseable {
 
     private static final String FORMAT = "tamada raft node, format 1\n";
+    private static final int GROUP_ID_BYTES_MAX = 64;
 
     private final Path folder;
     private final FileChannel lockChannel;
@@ -46,6 +49,10 @@ final class DataFolder implements AutoCloseable {
             DataFolder opened = new DataFolder(folder, locked(folder));
             try {
                 opened.checkFormat();
+                if (opened.isFresh()) {
+                    // The ID belongs to the data, which somebody has removed.
+                    Files.deleteIfExists(opened.groupIdFile());
+                }
                 return opened;
             } catch (IOException | RuntimeException e) {
                 opened.close();
@@ -209,6 +216,25 @@ final class DataFolder implements AutoCloseable {
 
     private Path joining() {
         return folder.resolve("joining");
+    }
+
+    /// The group that the data belongs to. A copy that is missing or torn reads as [GroupId#NONE],
+    /// and is written again from the log.
+    GroupId groupId() {
+        try (InputStream in = Files.newInputStream(groupIdFile())) {
+            String text = new String(in.readNBytes(GROUP_ID_BYTES_MAX), StandardCharsets.US_ASCII);
+            return GroupId.parse(text.strip()).orElse(GroupId.NONE);
+        } catch (IOException _) {
+            return GroupId.NONE;
+        }
+    }
+
+    void saveGroupId(GroupId id) throws IOException {
+        write(groupIdFile(), id + "\n");
+    }
+
+    private Path groupIdFile() {
+        return folder.resolve("group-id");
     }
 
     /// Whether so many bytes can be written here now.

@@ -30,6 +30,7 @@ final class Membership implements AutoCloseable {
     private final RaftSettings settings;
     private final DataFolder folder;
     private final VoteGate gate;
+    private final GroupIdentity identity;
     private final GroupClient client;
     private final TimeSource time;
     private @Nullable Thread thread;
@@ -39,12 +40,14 @@ final class Membership implements AutoCloseable {
             RaftSettings settings,
             DataFolder folder,
             VoteGate gate,
+            GroupIdentity identity,
             GroupClient client,
             TimeSource time) {
         this.node = node;
         this.settings = settings;
         this.folder = folder;
         this.gate = gate;
+        this.identity = identity;
         this.client = client;
         this.time = time;
     }
@@ -65,6 +68,7 @@ final class Membership implements AutoCloseable {
             while (node.appliedIndex() < index) {
                 Thread.sleep(PAUSE_MILLIS);
             }
+            identity.establish();
             if (folder.isJoining()) {
                 outlastElections(begun);
                 folder.joined();

@@ -69,6 +69,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final Ticker ticker;
     private final @Nullable String damage;
     private final VoteGate gate;
+    private final GroupIdentity identity;
     private final Membership membership;
     private final Pace pace;
     private final Rhythm rhythm;
@@ -107,7 +108,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         RaftAnswers.register(listener, gate, perTask);
         this.pace = new Pace(timing.heartbeat());
         this.rhythm = new Rhythm(timing, pace, this::waitForLeader, timer);
-        this.membership = new Membership(this, settings, folder, gate, client, time);
+        this.identity = new GroupIdentity(folder, network, machine, client, time);
+        this.membership = new Membership(this, settings, folder, gate, identity, client, time);
         listener.answer(Messages.ASK, this::asked);
     }
 
@@ -139,11 +141,14 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     private void begin() {
+        // A node that is started can stand for election at once.
+        identity.restore();
         if (damage != null) {
             desk.hasDamagedLog();
             tellDamage();
         } else if (!folder.isFresh()) {
             startConsensus(folder.isJoining() ? List.of() : settings.nodes());
+            identity.restore();
         }
         listener.start();
         membership.start();

@@ -146,6 +146,10 @@ final class RaftGroup implements AutoCloseable {
         return Objects.requireNonNull(running.get(member)).node();
     }
 
+    Network network(int member) {
+        return Objects.requireNonNull(running.get(member)).network();
+    }
+
     void stop(int member) {
         Objects.requireNonNull(running.remove(member)).store().close();
     }

@@ -25,6 +25,7 @@ final class Link implements Closeable {
     private final Socket plain;
     private final Socket socket;
     private final String name;
+    private final GroupId peerGroup;
     private final FrameCipher opening;
     private final FrameCipher sealing;
     private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(QUEUE_MAX);
@@ -46,6 +47,7 @@ final class Link implements Closeable {
         this.plain = plain;
         this.socket = socket;
         this.name = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
+        this.peerGroup = keys.peerGroup();
         this.opening = FrameCipher.opening(keys.receiving());
         this.sealing = FrameCipher.sealing(keys.sending());
     }
@@ -115,6 +117,10 @@ final class Link implements Closeable {
             close();
             receiver.closed();
         }
+    }
+
+    GroupId peerGroup() {
+        return peerGroup;
     }
 
     boolean isOpen() {

@@ -27,12 +27,19 @@ public final class Network {
     private final @Nullable Supplier<SSLContext> tls;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private volatile Predicate<Address> reachable = _ -> true;
+    private volatile GroupId group = GroupId.NONE;
     private volatile boolean listening = true;
 
     /// @param tls asked for each new connection; null for none
     public Network(GroupSecret secret, @Nullable Supplier<SSLContext> tls) {
         this.secret = secret;
         this.tls = tls;
+    }
+
+    /// From now on nodes of other groups are turned away, and those that are connected are cut off.
+    public synchronized void belongTo(GroupId id) {
+        group = id;
+        links.stream().filter(link -> id.conflictsWith(link.peerGroup())).forEach(Link::close);
     }
 
     /// Connects, authenticates.
@@ -54,7 +61,8 @@ public final class Network {
             return kept(
                     plain,
                     socket,
-                    Handshake.connect(socket.getInputStream(), socket.getOutputStream(), secret));
+                    Handshake.connect(
+                            socket.getInputStream(), socket.getOutputStream(), secret, group));
         } catch (IOException e) {
             plain.close();
             throw e;
@@ -79,7 +87,7 @@ public final class Network {
         return kept(
                 accepted,
                 socket,
-                Handshake.accept(socket.getInputStream(), socket.getOutputStream(), secret));
+                Handshake.accept(socket.getInputStream(), socket.getOutputStream(), secret, group));
     }
 
     private static void prepare(Socket socket) throws IOException {
@@ -94,7 +102,11 @@ public final class Network {
         }
     }
 
-    private Link kept(Socket plain, Socket socket, Handshake.Keys keys) throws IOException {
+    private synchronized Link kept(Socket plain, Socket socket, Handshake.Keys keys)
+            throws IOException {
+        if (group.conflictsWith(keys.peerGroup())) {
+            throw new ForeignGroupException(group, keys.peerGroup());
+        }
         socket.setSoTimeout(0);
         Link link = new Link(plain, socket, keys);
         links.removeIf(old -> !old.isOpen());

@@ -21,7 +21,7 @@ final class Rejections {
     }
 
     private static Optional<String> rejection(Exception failure) {
-        return failure instanceof WrongPasswordException
+        return failure instanceof WrongPasswordException || failure instanceof ForeignGroupException
                 ? Optional.ofNullable(failure.getMessage())
                 : TlsFailures.describe(failure);
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,13 +28,14 @@ class SecurityTest {
 
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     private final ScheduledThreadPoolExecutor timer = WireTimers.scheduler("test-timer");
+    private final Network listening = network("secret");
     private @Nullable Listener listener;
     private Address at = new Address("127.0.0.1", 1);
 
     @BeforeEach
     void listen() throws IOException {
         at = new Address("127.0.0.1", FreePorts.next());
-        Listener started = Listener.bind(network("secret"), at);
+        Listener started = Listener.bind(listening, at);
         started.answer(
                 Messages.ASK,
                 question -> {
@@ -90,6 +92,75 @@ class SecurityTest {
         assertThat(ask(network("guess"), "hello")).startsWith("failed").contains("password");
         assertThat(ask(network(""), "hello")).startsWith("failed");
         assertThat(heard).isEmpty();
+    }
+
+    @Test
+    void onlyANodeOfAnotherGroupIsTurnedAway() throws Exception {
+        Network caller = network("secret");
+        caller.belongTo(new GroupId(1));
+        assertThat(ask(caller, "to a node without an ID")).isEqualTo("yes");
+        listening.belongTo(new GroupId(1));
+        assertThat(ask(caller, "same group")).isEqualTo("yes");
+        assertThat(ask(network("secret"), "from a client")).isEqualTo("yes");
+
+        caller.belongTo(new GroupId(2));
+        assertThat(ask(caller, "foreign")).contains("Raft group 0000000000000001", "raft.data_dir");
+        assertThat(heard).doesNotContain("foreign");
+    }
+
+    @Test
+    void aForeignNodeIsCutOffWhenTheIdIsLearned() throws Exception {
+        Network caller = network("secret");
+        caller.belongTo(new GroupId(2));
+        try (Link link = caller.connect(at, 20_000)) {
+            CountDownLatch closed = new CountDownLatch(1);
+            link.start(
+                    new Link.Receiver() {
+                        @Override
+                        public void received(Frame frame) {}
+
+                        @Override
+                        public void closed() {
+                            closed.countDown();
+                        }
+                    });
+            listening.belongTo(new GroupId(1));
+            assertThat(closed.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    /// A version without group IDs sends a number that is random throughout.
+    @Test
+    void anOlderVersionIsHeardByANodeWithAnId() throws Exception {
+        listening.belongTo(new GroupId(1));
+        GroupSecret secret = GroupSecret.of("secret");
+        byte[] ours = new byte[32];
+        new Random(1).nextBytes(ours);
+        try (Socket socket = new Socket(at.host(), at.port())) {
+            socket.setSoTimeout(30_000);
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            out.write(new byte[] {'T', 'R', 'F', 1});
+            out.write(ours);
+            assertThat(in.readNBytes(4)).containsExactly('T', 'R', 'F', 1);
+            byte[] theirs = in.readNBytes(32);
+            out.write(secret.derive("client proof", ours, theirs));
+            assertThat(in.read()).isEqualTo(1);
+            assertThat(in.readNBytes(32)).isEqualTo(secret.derive("server proof", ours, theirs));
+
+            byte[] frame =
+                    FrameCipher.sealing(secret.derive("client to server", ours, theirs))
+                            .next(
+                                    new Frame(
+                                                    true,
+                                                    1,
+                                                    Messages.ASK,
+                                                    "old".getBytes(StandardCharsets.UTF_8))
+                                            .bytes());
+            out.writeInt(frame.length);
+            out.write(frame);
+            assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("old");
+        }
     }
 
     @Test

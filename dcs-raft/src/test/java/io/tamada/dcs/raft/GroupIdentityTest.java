@@ -1,0 +1,117 @@
+package io.tamada.dcs.raft;
+
+import static io.tamada.dcs.raft.RaftGroup.in;
+import static io.tamada.dcs.raft.RaftGroupTest.keys;
+import static io.tamada.dcs.raft.RaftGroupTest.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.KeyValueStore.Range;
+import io.tamada.dcs.raft.machine.Command;
+import io.tamada.dcs.raft.machine.CommandCodec;
+import io.tamada.dcs.raft.wire.GroupId;
+import io.tamada.testkit.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+class GroupIdentityTest {
+
+    @TempDir private Path folder;
+
+    private Path data(RaftGroup group, int member) {
+        return folder.resolve("raft-127.0.0.1_" + group.address(member).port());
+    }
+
+    /// Waits until these members have one ID on disk.
+    private String awaitId(RaftGroup group, int... members) throws IOException {
+        Eventually.await(
+                "the members agree on an ID",
+                () -> {
+                    String first = savedId(group, members[0]);
+                    for (int member : members) {
+                        if (first.isEmpty() || !first.equals(savedId(group, member))) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
+        return savedId(group, members[0]);
+    }
+
+    private String savedId(RaftGroup group, int member) throws IOException {
+        Path file = data(group, member).resolve("group-id");
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    private void wipe(RaftGroup group, int member) throws IOException {
+        Files.move(data(group, member), folder.resolve("removed-" + member));
+    }
+
+    @Test
+    void aNodeOfAnEarlierGroupIsKeptOutUntilItsDataIsRemoved() throws Exception {
+        try (RaftGroup group = RaftGroup.started(3, folder)) {
+            // A longer log than the new group will have.
+            for (int i = 0; i < 50; i++) {
+                write(group.store(2), "old");
+            }
+            String oldId = awaitId(group, 0, 1, 2);
+            IntStream.range(0, 3).forEach(group::stop);
+            wipe(group, 0);
+            wipe(group, 1);
+            group.start(0);
+            group.start(1);
+            write(group.store(0), "new");
+            String newId = awaitId(group, 0, 1);
+            assertThat(newId).isNotEqualTo(oldId);
+
+            // Without IDs these two elect the old node, and the new group's data is lost.
+            group.stop(0);
+            group.stop(1);
+            group.start(2);
+            group.start(1);
+            assertThat(group.store(1).range(in(8))).isInstanceOf(Range.Unknown.class);
+            assertThat(group.node(2).client().askOne(group.address(1), new Ask.Census(), 20_000))
+                    .isNull();
+            group.start(0);
+            assertThat(keys(group.store(1))).containsExactly("new");
+
+            group.stop(2);
+            wipe(group, 2);
+            group.start(2);
+            assertThat(awaitId(group, 0, 1, 2)).isEqualTo(newId);
+            assertThat(keys(group.store(2))).containsExactly("new");
+        }
+    }
+
+    @Test
+    void aGroupWithoutAnIdGetsOneDuringARollingRestart() throws Exception {
+        try (RaftGroup group = RaftGroup.started(3, folder)) {
+            write(group.store(0), "kept");
+            String erased = awaitId(group, 0, 1, 2);
+            // Leaves the data as a version without IDs has it.
+            Command remove =
+                    new Command.Remove(GroupIdentity.KEY, new Command.Condition.Whatever());
+            assertThat(
+                            group.node(0)
+                                    .client()
+                                    .ask(new Ask.Propose(CommandCodec.bytes(remove), true), in(60)))
+                    .isInstanceOf(Reply.Decided.class);
+            for (int member = 0; member < 3; member++) {
+                Files.delete(data(group, member).resolve("group-id"));
+                group.network(member).belongTo(GroupId.NONE);
+            }
+
+            for (int member = 0; member < 3; member++) {
+                group.stop(member);
+                group.start(member);
+                assertThat(awaitId(group, 0, member)).isNotEqualTo(erased);
+                assertThat(keys(group.store(member))).containsExactly("kept");
+            }
+        }
+    }
+}
