@@ -7,6 +7,7 @@ module io.tamada.testkit {
     requires transitive org.assertj.core;
     requires transitive org.junit.jupiter.api;
     requires java.net.http;
+    requires jdk.management;
 
     exports io.tamada.testkit;
     exports io.tamada.testkit.server;

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -40,7 +41,17 @@ public final class HttpLine implements AutoCloseable {
     /// What came of a request.
     public sealed interface Reply {
 
-        record Answered(HttpResponse<String> response) implements Reply {}
+        record Answered(HttpResponse<String> response) implements Reply {
+
+            /// The value of a header; empty when it is missing or not a whole number.
+            public OptionalLong numericHeader(String name) {
+                try {
+                    return response.headers().firstValueAsLong(name);
+                } catch (NumberFormatException _) {
+                    return OptionalLong.empty();
+                }
+            }
+        }
 
         /// Nobody answered, or not in time.
         ///
@@ -103,7 +114,9 @@ public final class HttpLine implements AutoCloseable {
         CompletableFuture<HttpResponse<String>> response =
                 client.sendAsync(
                         request.timeout(left).build(),
-                        HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+                        HttpResponse.BodyHandlers.limiting(
+                                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8),
+                                Json.LENGTH_MAX));
         try {
             return new Reply.Answered(response.get(left.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {

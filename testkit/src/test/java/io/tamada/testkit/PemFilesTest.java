@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,6 +69,62 @@ class PemFilesTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll(wrong.toString(), curve.certificate().toString());
         }
+    }
+
+    @Test
+    void aDamagedFileIsRejectedByName() throws Exception {
+        Path oldCurve = Files.writeString(folder.resolve("sample.key"), OLD_EC_KEY);
+        for (Path sample :
+                List.of(
+                        rsa.key(),
+                        authority.oldRsaKey("rsa"),
+                        oldCurve,
+                        authority.encryptedKey("curve", "geheim"))) {
+            mutate(sample, file -> PemFiles.privateKey(file, "geheim"));
+        }
+        mutate(curve.certificate(), PemFiles::certificates);
+    }
+
+    private interface PemReader {
+        Object read(Path file) throws IOException;
+    }
+
+    /// Damages the text, and then the DER inside its last block.
+    private static void mutate(Path sample, PemReader reader) throws Exception {
+        Path file = folder.resolve("damaged.pem");
+        Mutations.Parser parser =
+                input -> {
+                    Files.deleteIfExists(file);
+                    try {
+                        assertThat(reader.read(Files.write(file, input))).isNotNull();
+                    } catch (IOException e) {
+                        assertThat(e).hasMessageStartingWith(file + ": ");
+                    }
+                };
+        Mutations.check(Files.readAllBytes(sample), 60, IOException.class, parser);
+
+        String text = Files.readString(sample);
+        int end = text.lastIndexOf("-----END");
+        int start = text.indexOf('\n', text.lastIndexOf("-----BEGIN")) + 1;
+        Mutations.check(
+                Base64.getMimeDecoder().decode(text.substring(start, end)),
+                100,
+                IOException.class,
+                der ->
+                        parser.parse(
+                                (text.substring(0, start)
+                                                + Base64.getEncoder().encodeToString(der)
+                                                + text.substring(end))
+                                        .getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    @Test
+    void aHugeFileIsNotReadToItsEnd() throws IOException {
+        Path huge = folder.resolve("huge.pem");
+        try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
+            sparse.setLength(3L << 30);
+        }
+        assertThatThrownBy(() -> PemFiles.certificates(huge)).hasMessageContaining("larger than");
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.tamada.ha.time.Deadline;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -126,11 +125,11 @@ final class ConsulHttp implements AutoCloseable {
             request.header("X-Consul-Token", proof);
         }
         return switch (line.send(request, by)) {
-            case HttpLine.Reply.Answered(HttpResponse<String> response) ->
+            case HttpLine.Reply.Answered answered ->
                     new Answer.Answered(
-                            response.statusCode(),
-                            response.body(),
-                            response.headers().firstValueAsLong("X-Consul-Index").orElse(0));
+                            answered.response().statusCode(),
+                            answered.response().body(),
+                            answered.numericHeader("X-Consul-Index").orElse(0));
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
                     new Answer.Silent(
                             problem.equals(HttpLine.TOO_LATE)

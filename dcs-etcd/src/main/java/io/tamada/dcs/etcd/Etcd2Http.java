@@ -11,7 +11,6 @@ import io.tamada.ha.time.TimeSource;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -199,12 +198,12 @@ final class Etcd2Http implements AutoCloseable {
         return switch (reply) {
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
                     new Etcd2Reply.Silent(server + ": " + problem, sent);
-            case HttpLine.Reply.Answered(HttpResponse<String> response) ->
+            case HttpLine.Reply.Answered answered ->
                     new Etcd2Reply.Answered(
                             server,
-                            response.statusCode(),
-                            tree(response.body()),
-                            response.headers().firstValueAsLong("X-Etcd-Index").orElse(0));
+                            answered.response().statusCode(),
+                            tree(answered.response().body()),
+                            answered.numericHeader("X-Etcd-Index").orElse(0));
         };
     }
 
