@@ -3,10 +3,8 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.Texts;
 import io.tamada.dcs.raft.wire.Address;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.util.Arrays;
 
 /// What a member asks another one, mostly the leader, apart from what the consensus library says.
 sealed interface Ask {
@@ -109,7 +107,10 @@ sealed interface Ask {
     }
 
     static Received read(byte[] bytes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        return CommandCodec.read("a request", bytes, Ask::received);
+    }
+
+    private static Received received(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
             throw new IOException(
@@ -119,11 +120,7 @@ sealed interface Ask {
         int kind = in.readUnsignedByte();
         Ask ask =
                 switch (kind) {
-                    case 1 ->
-                            new Propose(
-                                    Arrays.copyOfRange(
-                                            bytes, bytes.length - in.available(), bytes.length),
-                                    false);
+                    case 1 -> new Propose(in.readAllBytes(), false);
                     case 2 -> new Range(Texts.read(in));
                     case 3 -> new Await(in.readLong(), Math.clamp(in.readInt(), 0, 60_000));
                     case 4 -> new Join(address(Texts.read(in)));

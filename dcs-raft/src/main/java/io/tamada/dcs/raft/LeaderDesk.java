@@ -12,8 +12,6 @@ import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +121,7 @@ final class LeaderDesk {
                     + " are possible";
         }
         try {
-            CommandCodec.command(new DataInputStream(new ByteArrayInputStream(command)));
+            CommandCodec.read("it", command, CommandCodec::command);
             return null;
         } catch (IOException e) {
             return "a garbled command: " + e.getMessage();

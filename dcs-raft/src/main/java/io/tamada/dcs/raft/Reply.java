@@ -6,7 +6,6 @@ import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.machine.Texts;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -114,7 +113,10 @@ sealed interface Reply {
     }
 
     static Reply read(byte[] bytes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        return CommandCodec.read("a reply", bytes, Reply::reply);
+    }
+
+    private static Reply reply(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != Ask.VERSION) {
             throw new IOException(

@@ -1,8 +1,7 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvMachine;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +29,7 @@ final class SnapshotFile {
     }
 
     static KvMachine read(Path folder) throws IOException {
-        return KvMachine.load(new DataInputStream(new ByteArrayInputStream(state(folder))));
+        return CommandCodec.read("the snapshot", state(folder), KvMachine::load);
     }
 
     /// Reads the newest of the snapshots that the library keeps in a folder.

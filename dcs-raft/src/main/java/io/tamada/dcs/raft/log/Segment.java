@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft.log;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -199,13 +200,17 @@ final class Segment implements Closeable {
 
     /// The body of an entry that is here.
     byte[] read(long index) throws IOException {
-        int at = offsets[(int) (index - firstIndex)];
-        file.seek(at);
-        byte[] head = new byte[RECORD_HEAD];
-        file.readFully(head);
-        byte[] record = Arrays.copyOf(head, RECORD_HEAD + ByteBuffer.wrap(head).getInt());
-        file.readFully(record, RECORD_HEAD, record.length - RECORD_HEAD);
-        if (recordAt(record, 0, index) == 0) {
+        // The length in the file may have been damaged since it was scanned.
+        int position = (int) (index - firstIndex);
+        int next = position + 1 < count ? offsets[position + 1] : end;
+        byte[] record = new byte[next - offsets[position]];
+        file.seek(offsets[position]);
+        try {
+            file.readFully(record);
+        } catch (EOFException _) {
+            throw new CorruptLogException("entry " + index + " in " + path + " is truncated");
+        }
+        if (recordAt(record, 0, index) != record.length) {
             throw new CorruptLogException("entry " + index + " in " + path + " is damaged");
         }
         return Arrays.copyOfRange(record, RECORD_HEAD, record.length);

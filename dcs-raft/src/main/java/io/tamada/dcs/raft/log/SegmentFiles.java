@@ -55,7 +55,7 @@ final class SegmentFiles {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 String number = name.substring(0, name.length() - SUFFIX.length());
-                if (!number.matches("[0-9]{20}")) {
+                if (!number.matches("00[0-9]{18}")) {
                     throw new CorruptLogException(file + " does not belong here");
                 }
                 found.put(Long.parseLong(number), file);

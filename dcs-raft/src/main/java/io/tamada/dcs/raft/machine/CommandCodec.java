@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,10 @@ public final class CommandCodec {
     public static Stamped stamped(ByteBuffer entry) throws IOException {
         byte[] bytes = new byte[entry.remaining()];
         entry.duplicate().get(bytes);
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        return read("a log entry", bytes, CommandCodec::entry);
+    }
+
+    private static Stamped entry(DataInput in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
             throw new IOException(
@@ -160,6 +164,22 @@ public final class CommandCodec {
             case 5 -> new Outcome.NotOwner(in.readLong(), in.readLong());
             default -> throw new IOException("an outcome of kind " + kind);
         };
+    }
+
+    /// Reads a value from a stream.
+    public interface Reader<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+
+    /// Reads a value from bytes.
+    ///
+    /// @param what for the message when the bytes end too early
+    public static <T> T read(String what, byte[] bytes, Reader<T> reader) throws IOException {
+        try {
+            return reader.read(new DataInputStream(new ByteArrayInputStream(bytes)));
+        } catch (EOFException e) {
+            throw new IOException(what + " is truncated after " + bytes.length + " bytes", e);
+        }
     }
 
     /// Something that writes itself.

@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -23,6 +24,17 @@ record Frame(boolean request, long id, int type, byte[] body) {
                 .put((byte) type)
                 .put(body)
                 .array();
+    }
+
+    /// Reads the next frame of a connection: its length, and its sealed bytes.
+    static Frame read(DataInput in, FrameCipher opening) throws IOException {
+        int length = in.readInt();
+        if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {
+            throw new IOException("a frame of " + length + " bytes");
+        }
+        byte[] sealed = new byte[length];
+        in.readFully(sealed);
+        return of(opening.next(sealed));
     }
 
     static Frame of(byte[] bytes) throws IOException {

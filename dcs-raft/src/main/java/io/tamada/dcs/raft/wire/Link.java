@@ -102,14 +102,9 @@ final class Link implements Closeable {
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(socket.getInputStream(), 4096))) {
             while (!closed.get()) {
-                int length = in.readInt();
-                if (length < Frame.HEAD + FrameCipher.TAG || length > Frame.MAX + FrameCipher.TAG) {
-                    throw new IOException("a frame of " + length + " bytes");
-                }
-                byte[] sealed = new byte[length];
-                in.readFully(sealed);
+                Frame frame = Frame.read(in, opening);
                 heardNanos = System.nanoTime();
-                receiver.received(Frame.of(opening.next(sealed)));
+                receiver.received(frame);
             }
         } catch (IOException _) {
             // A connection that is gone or garbled is closed; both sides know how to begin anew.
