@@ -52,6 +52,7 @@ final class DataFolder implements AutoCloseable {
                 if (opened.isFresh()) {
                     // The ID belongs to the data, which somebody has removed.
                     Files.deleteIfExists(opened.groupIdFile());
+                    Files.deleteIfExists(opened.superseded());
                 }
                 return opened;
             } catch (IOException | RuntimeException e) {
@@ -154,6 +155,9 @@ final class DataFolder implements AutoCloseable {
         if (Files.exists(givenUp())) {
             return "it was being set aside";
         }
+        if (isSuperseded()) {
+            return "another group has replaced the one that it belongs to";
+        }
         try {
             SegmentLog.check(log());
             SnapshotFile.check(snapshot());
@@ -170,16 +174,23 @@ final class DataFolder implements AutoCloseable {
     /// Moves damaged data into a folder beside it, in the place of what lay there, for a node that
     /// then joins as one that has lost all. After a crash it is to be called again.
     ///
+    /// Superseded data is intact, so it gets a folder for its group that nothing else replaces.
+    ///
     /// @return where it lies
     Path setAside() throws IOException {
         beginJoining();
         write(givenUp(), "this node's data was damaged and is being set aside\n");
-        Path aside = folder.resolve("damaged");
+        Path aside = folder.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
         Files.createDirectories(aside);
         for (Path from : data().filter(Files::exists).toList()) {
             Path to = aside.resolve(folder.relativize(from));
             delete(to);
             Files.move(from, to);
+        }
+        if (isSuperseded()) {
+            Files.deleteIfExists(groupIdFile());
+            sync();
+            Files.delete(superseded());
         }
         Files.delete(givenUp());
         sync();
@@ -194,6 +205,21 @@ final class DataFolder implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /// From the next start on the data is treated as damaged, and the node belongs to no group.
+    ///
+    /// @param id the group that the data belongs to
+    void markSuperseded(GroupId id) throws IOException {
+        write(superseded(), id + "\n");
+    }
+
+    boolean isSuperseded() {
+        return Files.exists(superseded());
+    }
+
+    private Path superseded() {
+        return folder.resolve("superseded");
     }
 
     private Path givenUp() {
@@ -221,7 +247,11 @@ final class DataFolder implements AutoCloseable {
     /// The group that the data belongs to. A copy that is missing or torn reads as [GroupId#NONE],
     /// and is written again from the log.
     GroupId groupId() {
-        try (InputStream in = Files.newInputStream(groupIdFile())) {
+        return isSuperseded() ? GroupId.NONE : idIn(groupIdFile());
+    }
+
+    private static GroupId idIn(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
             String text = new String(in.readNBytes(GROUP_ID_BYTES_MAX), StandardCharsets.US_ASCII);
             return GroupId.parse(text.strip()).orElse(GroupId.NONE);
         } catch (IOException _) {

@@ -93,7 +93,7 @@ final class Membership implements AutoCloseable {
                 System.Logger.Level.WARNING,
                 "raft: "
                         + node.self()
-                        + " gets the others' data; its own, which is damaged, lies in "
+                        + " gets the others' data; its own is kept in "
                         + folder.setAside());
         node.startConsensus(List.of());
     }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -71,6 +73,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final VoteGate gate;
     private final GroupIdentity identity;
     private final Membership membership;
+    private final Succession succession;
     private final Pace pace;
     private final Rhythm rhythm;
     private volatile @Nullable Node node;
@@ -111,6 +114,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         this.identity = new GroupIdentity(folder, network, machine, client, time);
         this.membership = new Membership(this, settings, folder, gate, identity, client, time);
         listener.answer(Messages.ASK, this::asked);
+        this.succession = new Succession(this, settings, folder, network, timer);
+        network.onForeignGroup(succession::suspect);
     }
 
     /// Takes folder and port, and starts. Whether there is a leader is seen by asking.
@@ -155,7 +160,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     private void tellDamage() {
-        String what = "raft: the data in " + folder + " is damaged (" + damage + "): ";
+        String state = folder.isSuperseded() ? "outdated" : "damaged";
+        String what = "raft: the data in " + folder + " is " + state + " (" + damage + "): ";
         if (settings.nodes().size() == 1) {
             throw new IllegalArgumentException(
                     what
@@ -279,6 +285,28 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     Address self() {
         return self;
+    }
+
+    Succession succession() {
+        return succession;
+    }
+
+    /// The voters according to this node's log, or the configured nodes if it has no readable log
+    /// that names any. Empty until the log has been read.
+    Optional<List<Address>> voters() {
+        if (isDamaged() && node == null) {
+            return Optional.of(settings.nodes());
+        }
+        if (!(node instanceof NodeImpl started)) {
+            return Optional.empty();
+        }
+        Configuration members = started.getCurrentConf();
+        return Optional.of(
+                members == null || members.isEmpty()
+                        ? settings.nodes()
+                        : members.listPeers().stream()
+                                .map(peer -> new Address(peer.getIp(), peer.getPort()))
+                                .toList());
     }
 
     /// How far the log was applied here.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.dcs.raft.wire.GroupId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,28 @@ class DataFolderTest {
             assertThat(folder.isFresh()).as("it could found a group").isFalse();
             assertThat(aside.resolve("snapshot").resolve("snapshot_10")).isDirectory();
             assertThat(folder.snapshot()).doesNotExist();
+        }
+    }
+
+    @Test
+    void supersededDataOutlastsLaterDamage() throws Exception {
+        GroupId id = new GroupId(0x2a);
+        try (DataFolder folder = DataFolder.open(base, SELF)) {
+            Files.writeString(Files.createDirectories(folder.meta()).resolve("term"), "7");
+            folder.saveGroupId(id);
+            folder.markSuperseded(id);
+        }
+        try (DataFolder folder = DataFolder.open(base, SELF)) {
+            assertThat(folder.damage()).contains("another group");
+            assertThat(folder.groupId()).isEqualTo(GroupId.NONE);
+            Path kept = folder.setAside();
+            assertThat(folder.damage()).isNull();
+            assertThat(folder.groupId()).isEqualTo(GroupId.NONE);
+
+            Files.createDirectories(folder.meta());
+            folder.setAside();
+            assertThat(kept).hasFileName("group-000000000000002a");
+            assertThat(kept.resolve("meta/term")).hasContent("7");
         }
     }
 

@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
+import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void aNodeOfAnEarlierGroupIsKeptOutUntilItsDataIsRemoved() throws Exception {
+    void aNodeOfAnEarlierGroupGivesUpItsDataOnlyToAWorkingSuccessor() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             // A longer log than the new group will have.
             for (int i = 0; i < 50; i++) {
@@ -72,19 +74,66 @@ class GroupIdentityTest {
             // Without IDs these two elect the old node, and the new group's data is lost.
             group.stop(0);
             group.stop(1);
-            group.start(2);
-            group.start(1);
-            assertThat(group.store(1).range(in(8))).isInstanceOf(Range.Unknown.class);
-            assertThat(group.node(2).client().askOne(group.address(1), new Ask.Census(), 20_000))
-                    .isNull();
-            group.start(0);
-            assertThat(keys(group.store(1))).containsExactly("new");
+            RaftSettings settings = group.settings(2);
+            try (RaftStore returned =
+                    RaftProvider.node(
+                            settings,
+                            RaftProvider.network(settings),
+                            RaftGroup.PATHS,
+                            RaftGroup.TIME)) {
+                group.start(1);
+                assertThat(group.store(1).range(in(8))).isInstanceOf(Range.Unknown.class);
+                assertThat(savedId(group, 2)).isEqualTo(oldId);
 
-            group.stop(2);
-            wipe(group, 2);
+                group.start(0);
+                assertThat(awaitId(group, 0, 1, 2)).isEqualTo(newId);
+                assertThat(data(group, 2).resolve("group-" + oldId.strip() + "/log"))
+                        .isNotEmptyDirectory();
+
+                group.stop(0);
+                write(returned, "later");
+                assertThat(keys(group.store(1))).containsExactly("later", "new");
+            }
+        }
+    }
+
+    /// The group has grown, and the first three nodes were never told of the other two.
+    @Test
+    void aNodeStaysWithAGroupThatCanStillElectALeader() throws Exception {
+        try (RaftGroup group = RaftGroup.started(5, folder)) {
+            write(group.store(2), "old");
+            awaitId(group, 0, 1, 2, 3, 4);
+            IntStream.range(0, 5).forEach(group::stop);
+            List<Address> three = IntStream.range(0, 3).mapToObj(group::address).toList();
+            for (int member : new int[] {0, 1}) {
+                wipe(group, member);
+                group.start(member, group.settings(member, "secret", three));
+            }
+            awaitId(group, 0, 1);
+            group.start(2, group.settings(2, "secret", three));
+
+            assertThat(group.node(2).succession().successor()).isEmpty();
+
+            group.start(3);
+            group.start(4);
+            assertThat(keys(group.store(2))).containsExactly("old");
+        }
+    }
+
+    @Test
+    void aNodeDoesNotJoinAGroupThatWasFoundedWithoutIt() throws Exception {
+        try (RaftGroup group = RaftGroup.started(3, folder)) {
+            awaitId(group, 0, 1, 2);
+            IntStream.range(0, 3).forEach(group::stop);
+            List<Address> two = List.of(group.address(0), group.address(1));
+            for (int member : new int[] {0, 1}) {
+                wipe(group, member);
+                group.start(member, group.settings(member, "secret", two));
+            }
+            awaitId(group, 0, 1);
             group.start(2);
-            assertThat(awaitId(group, 0, 1, 2)).isEqualTo(newId);
-            assertThat(keys(group.store(2))).containsExactly("new");
+
+            assertThat(group.node(2).succession().successor()).isEmpty();
         }
     }
 

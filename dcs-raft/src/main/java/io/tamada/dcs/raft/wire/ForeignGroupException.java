@@ -8,11 +8,6 @@ final class ForeignGroupException extends IOException {
     private static final long serialVersionUID = 1;
 
     ForeignGroupException(GroupId ours, GroupId theirs) {
-        super(
-                "it belongs to Raft group "
-                        + theirs
-                        + " and this node to "
-                        + ours
-                        + "; stop the node with the outdated data, move its raft.data_dir away and start it again");
+        super("it belongs to Raft group " + theirs + " and this node to " + ours);
     }
 }

@@ -28,6 +28,7 @@ public final class Network {
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private volatile Predicate<Address> reachable = _ -> true;
     private volatile GroupId group = GroupId.NONE;
+    private volatile Runnable foreignGroupMet = () -> {};
     private volatile boolean listening = true;
 
     /// @param tls asked for each new connection; null for none
@@ -40,6 +41,32 @@ public final class Network {
     public synchronized void belongTo(GroupId id) {
         group = id;
         links.stream().filter(link -> id.conflictsWith(link.peerGroup())).forEach(Link::close);
+    }
+
+    public GroupId group() {
+        return group;
+    }
+
+    /// The listener hears of each node of another group that is turned away, and must return at
+    /// once.
+    public void onForeignGroup(Runnable listener) {
+        foreignGroupMet = listener;
+    }
+
+    /// A network with the same credentials and no group ID, as a client has.
+    public Network asClient() {
+        Network client = new Network(secret, tls);
+        client.reachable = reachable;
+        return client;
+    }
+
+    /// The group that the node at this address presents now; [GroupId#NONE] if it cannot be asked.
+    public GroupId groupOf(Address node, int timeoutMillis) {
+        try (Link link = asClient().connect(node, timeoutMillis)) {
+            return link.peerGroup();
+        } catch (IOException _) {
+            return GroupId.NONE;
+        }
     }
 
     /// Connects, authenticates.
@@ -105,6 +132,7 @@ public final class Network {
     private synchronized Link kept(Socket plain, Socket socket, Handshake.Keys keys)
             throws IOException {
         if (group.conflictsWith(keys.peerGroup())) {
+            foreignGroupMet.run();
             throw new ForeignGroupException(group, keys.peerGroup());
         }
         socket.setSoTimeout(0);

@@ -104,7 +104,7 @@ class SecurityTest {
         assertThat(ask(network("secret"), "from a client")).isEqualTo("yes");
 
         caller.belongTo(new GroupId(2));
-        assertThat(ask(caller, "foreign")).contains("Raft group 0000000000000001", "raft.data_dir");
+        assertThat(ask(caller, "foreign")).contains("Raft group 0000000000000001");
         assertThat(heard).doesNotContain("foreign");
     }
 
