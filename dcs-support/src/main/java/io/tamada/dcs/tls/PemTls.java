@@ -39,6 +39,15 @@ public record PemTls(
         return checked(() -> TlsManagers.renewing(new RenewingFiles<>(files(), this::load)));
     }
 
+    /// As [#renewingContext], and its sockets check the server's host name as the JDK's HTTP client
+    /// does, unless everybody is trusted.
+    ///
+    /// @throws IllegalArgumentException when a file is unusable now
+    public SSLContext httpsContext() {
+        return checked(
+                () -> new RenewingContext(new RenewingFiles<>(files(), this::load), "HTTPS"));
+    }
+
     /// The files that are read.
     public List<Path> files() {
         return Stream.of(verifies ? ca : null, certificate, key).filter(Objects::nonNull).toList();

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Passes every call on to the context of the latest files.
 ///
@@ -18,16 +19,22 @@ import javax.net.ssl.TrustManager;
 /// from the old cache would skip both, and keep the old certificate and authorities in force.
 final class RenewingContext extends SSLContext {
 
-    RenewingContext(RenewingFiles<SSLContext> contexts) {
-        super(new Delegate(contexts), contexts.get().getProvider(), "TLS");
+    /// @param identification the endpoint identification algorithm of its sockets; null for none
+    RenewingContext(RenewingFiles<SSLContext> contexts, @Nullable String identification) {
+        super(
+                new Delegate(contexts, new RenewingSockets(contexts, identification)),
+                contexts.get().getProvider(),
+                "TLS");
     }
 
     private static final class Delegate extends SSLContextSpi {
 
         private final RenewingFiles<SSLContext> contexts;
+        private final SSLSocketFactory sockets;
 
-        Delegate(RenewingFiles<SSLContext> contexts) {
+        Delegate(RenewingFiles<SSLContext> contexts, SSLSocketFactory sockets) {
             this.contexts = contexts;
+            this.sockets = sockets;
         }
 
         @Override
@@ -38,7 +45,7 @@ final class RenewingContext extends SSLContext {
 
         @Override
         protected SSLSocketFactory engineGetSocketFactory() {
-            return contexts.get().getSocketFactory();
+            return sockets;
         }
 
         @Override

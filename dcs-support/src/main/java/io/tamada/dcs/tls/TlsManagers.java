@@ -113,9 +113,9 @@ public final class TlsManagers {
         }
     }
 
-    /// A context that makes each engine and socket factory from the latest usable files. A socket
-    /// factory keeps the files that it was made from, so ask for one per connection.
+    /// A context that makes each engine and socket from the latest usable files. A server socket
+    /// keeps the files that it was made from.
     public static SSLContext renewing(RenewingFiles<SSLContext> contexts) {
-        return new RenewingContext(contexts);
+        return new RenewingContext(contexts, null);
     }
 }
