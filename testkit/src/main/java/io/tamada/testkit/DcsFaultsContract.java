@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -230,6 +231,19 @@ public abstract class DcsFaultsContract {
         assertThat(leader.renew(soon())).isInstanceOf(LeaseResult.Refused.class);
         assertThat(view(other).leader().isHeldBy(B)).isTrue();
         assertThat(value(other)).isEqualTo("kept");
+    }
+
+    /// A client library that resends the write finds its own first copy in the way.
+    @Test
+    @Tag("full")
+    void a_write_whose_answer_is_dropped_is_not_called_refused() throws Exception {
+        TcpProxy proxy = closing(new TcpProxy(server().port()));
+        DistributedConfigStore store = closing(open(A, LONG, List.of(proxy.port())));
+        WriteResult first = write(store, "first", Precondition.absent(), soon());
+        Precondition guard = Precondition.at(((WriteResult.Applied) first).revision());
+        proxy.dropNextAnswer(() -> {});
+        assertThat(write(store, "second", guard, soon()))
+                .isNotInstanceOf(WriteResult.Refused.class);
     }
 
     @Test

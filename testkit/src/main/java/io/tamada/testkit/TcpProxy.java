@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /// A network between clients and a real server on this machine that can be slow, break its
 /// connections, or lose everything while they seem to stand.
@@ -34,6 +36,7 @@ public final class TcpProxy implements AutoCloseable {
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Runnable> dropping = new AtomicReference<>();
     private volatile Duration delay = Duration.ZERO;
 
     /// Starts to listen, on the loopback address.
@@ -70,6 +73,14 @@ public final class TcpProxy implements AutoCloseable {
     /// Breaks the connections that stand now; both sides see it. New ones work.
     public void cut() {
         links.forEach(Link::close);
+    }
+
+    /// Discards the next bytes that the server sends, and breaks their connection: a request was
+    /// carried out, and its answer is lost.
+    ///
+    /// @param meanwhile runs before the client sees the connection break
+    public void dropNextAnswer(Runnable meanwhile) {
+        dropping.set(meanwhile);
     }
 
     /// How many connections clients hold open now, those that [#halfOpen()] silenced included.
@@ -134,6 +145,11 @@ public final class TcpProxy implements AutoCloseable {
                 InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream();
                 for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+                    Runnable meanwhile = replies ? dropping.getAndSet(null) : null;
+                    if (meanwhile != null) {
+                        meanwhile.run();
+                        break;
+                    }
                     byte[] chunk = Arrays.copyOf(buffer, n);
                     Duration wait = delay;
                     if (replies && wait.isPositive()) {
