@@ -89,6 +89,11 @@ public final class KubernetesServer implements AutoCloseable {
                 true);
     }
 
+    /// Signs the client certificates that it accepts; the common name is the user.
+    public Certificates authority() {
+        return authority;
+    }
+
     /// Starts what doesn't run, and waits until it answers.
     public KubernetesServer start() throws IOException {
         if (etcd == null || !etcd.isAlive()) {
@@ -145,6 +150,7 @@ public final class KubernetesServer implements AutoCloseable {
                 "--secure-port=" + port,
                 "--tls-cert-file=" + certificates.resolve("server.crt"),
                 "--tls-private-key-file=" + certificates.resolve("server.key"),
+                "--client-ca-file=" + authority.ca(),
                 "--authorization-mode=RBAC",
                 "--token-auth-file=" + folder.resolve("tokens.csv"),
                 "--service-account-issuer=https://kubernetes.default.svc",

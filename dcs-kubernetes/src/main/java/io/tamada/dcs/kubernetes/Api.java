@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -106,10 +107,8 @@ final class Api implements AutoCloseable {
         boolean renewed = false;
         while (true) {
             Answer answer = askedOnce(request, by);
-            if (answer instanceof Answer.Answered a
-                    && a.status() == 401
-                    && !renewed
-                    && credentials.renew()) {
+            if (answer instanceof Answer.Answered a && a.status() == 401 && !renewed) {
+                renewCredentials();
                 renewed = true;
                 continue;
             }
@@ -121,6 +120,13 @@ final class Api implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(wait.toNanos());
             pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : pause;
         }
+    }
+
+    /// The server checks the client certificate with every request, and an open connection keeps
+    /// presenting the one that it began with.
+    private void renewCredentials() {
+        credentials.renew();
+        client.connectionPool().evictAll();
     }
 
     private static Duration waitBefore(Answer answer, Duration standard) {
@@ -156,7 +162,8 @@ final class Api implements AutoCloseable {
 
     private static String problem(Answer answer, String before) {
         return switch (answer) {
-            case Answer.Silent(String said, _) -> said.equals(TOO_LATE) ? before : said;
+            case Answer.Silent(String said, _) ->
+                    said.equals(TOO_LATE) ? before : TlsFailures.prevailing(before, said);
             case Answer.Answered answered -> answered.problem();
         };
     }
@@ -220,7 +227,10 @@ final class Api implements AutoCloseable {
             Response response = call.execute();
             switch (response.code()) {
                 case 200 -> complaints.granted(request);
-                case 401 -> credentials.renew();
+                case 401 -> {
+                    call.cancel();
+                    renewCredentials();
+                }
                 case 403 -> complaints.denied(request);
                 default -> {
                     // The caller looks at it.
@@ -296,9 +306,13 @@ final class Api implements AutoCloseable {
                         new Answer.Silent("nothing can be sent: " + e.getMessage(), false);
                 case SSLHandshakeException _, SSLPeerUnverifiedException _ ->
                         new Answer.Silent(
-                                what + " and we don't trust each other: " + e.getMessage(), false);
+                                what + ": " + TlsFailures.describe(e).orElseThrow(), false);
                 default ->
-                        new Answer.Silent("no answer from " + what + ": " + e.getMessage(), true);
+                        new Answer.Silent(
+                                TlsFailures.describe(e)
+                                        .map(tls -> what + ": " + tls)
+                                        .orElse("no answer from " + what + ": " + e.getMessage()),
+                                true);
             };
         }
     }

@@ -5,9 +5,11 @@ import io.kubernetes.client.openapi.ApiException;
 import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.KubeConfig;
 import io.kubernetes.client.util.credentials.Authentication;
+import io.kubernetes.client.util.credentials.ClientCertificateAuthentication;
 import io.kubernetes.client.util.credentials.KubeconfigAuthentication;
 import io.kubernetes.client.util.credentials.RefreshAuthentication;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
+import io.tamada.dcs.tls.PemTls;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
@@ -68,18 +72,24 @@ record Credentials(
         TokenFileAuthentication proof =
                 new TokenFileAuthentication(token.toString(), TOKEN_FILE_AGE);
         Path authorities = settings.cacert();
-        RenewedAuthorities trusted =
-                new RenewedAuthorities(
-                        authorities == null ? serviceAccount.resolve("ca.crt") : authorities);
+        PemTls tls =
+                new PemTls(
+                        "kubernetes",
+                        authorities == null ? serviceAccount.resolve("ca.crt") : authorities,
+                        null,
+                        null,
+                        true);
         ClientBuilder builder =
                 new ClientBuilder().setBasePath("https://" + address).setAuthentication(proof);
-        return built(builder, "the service account's token " + token, proof).trusting(trusted);
+        return built(builder, "the service account's token " + token, proof)
+                .using(tls.renewingContext(), tls.trustManager());
     }
 
-    private Credentials trusting(RenewedAuthorities authorities) {
-        OkHttpClient trusting =
-                client.newBuilder().sslSocketFactory(authorities.sockets(), authorities).build();
-        return new Credentials(trusting, server, headers, source, token);
+    /// @param trust OkHttp asks for one, but only the context decides whom to trust
+    private Credentials using(SSLContext tls, X509TrustManager trust) {
+        OkHttpClient renewing =
+                client.newBuilder().sslSocketFactory(tls.getSocketFactory(), trust).build();
+        return new Credentials(renewing, server, headers, source, token);
     }
 
     private static Credentials ofFile(KubernetesSettings settings, Map<String, String> environment)
@@ -94,18 +104,20 @@ record Credentials(
         KubeConfig config = parsed(file);
         chooseContext(config, settings.context(), file);
         ClientBuilder builder = ClientBuilder.kubeconfig(config, TOKEN_AGE);
-        Path authorities = settings.cacert();
-        if (authorities != null) {
-            builder.setCertificateAuthority(Files.readAllBytes(authorities));
-        }
         Authentication found = builder.getAuthentication();
         if (found instanceof KubeconfigAuthentication wrapped) {
             found = wrapped.getDelegateAuthentication();
         }
-        return built(
-                builder,
-                "the context " + config.getCurrentContext() + " of " + file,
-                found instanceof RefreshAuthentication token ? token : null);
+        KubeconfigTls tls = new KubeconfigTls(file, config, settings.cacert(), found);
+        if (found instanceof ClientCertificateAuthentication) {
+            builder.setAuthentication(null);
+        }
+        Credentials read =
+                built(
+                        builder.setCertificateAuthority(null),
+                        "the context " + config.getCurrentContext() + " of " + file,
+                        found instanceof RefreshAuthentication token ? token : null);
+        return read.using(tls.renewingContext(), tls.trustManager(config));
     }
 
     /// The first of several, as the official client does.
@@ -116,7 +128,7 @@ record Credentials(
                 : Path.of(named.split(java.io.File.pathSeparator, -1)[0]);
     }
 
-    private static KubeConfig parsed(Path file) throws IOException {
+    static KubeConfig parsed(Path file) throws IOException {
         try (Reader text = Files.newBufferedReader(file)) {
             KubeConfig config = KubeConfig.loadKubeConfig(text);
             config.setFile(file.toAbsolutePath().toFile());
@@ -177,13 +189,10 @@ record Credentials(
     }
 
     /// Our token was refused: it is read again before the next request.
-    ///
-    /// @return false when there is nothing to be read again
-    boolean renew() {
+    void renew() {
         if (token != null) {
             token.setExpiry(Instant.MIN);
         }
-        return token != null;
     }
 
     @Override

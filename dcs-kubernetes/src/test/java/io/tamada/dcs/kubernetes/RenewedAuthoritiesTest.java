@@ -68,7 +68,8 @@ class RenewedAuthoritiesTest {
                         "KUBERNETES_SERVICE_PORT",
                         Integer.toString(server.getAddress().getPort()));
         try (Api api = new Api(settings, Credentials.of(settings, environment, account))) {
-            assertThat(asked(api).toString()).contains("don't trust each other");
+            assertThat(asked(api).toString())
+                    .contains("TLS failure: the peer's certificate is not trusted");
             Files.writeString(authorities, Files.readString(now.ca()));
             Files.setLastModifiedTime(authorities, FileTime.from(Instant.now().plusSeconds(5)));
             assertThat(asked(api)).isInstanceOf(Answer.Answered.class);
