@@ -86,6 +86,7 @@
     <commons-codec.version>1.22.0</commons-codec.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-lang3.version>3.20.0</commons-lang3.version>
+    <consul-client.version>1.12.1</consul-client.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.52.0</errorprone.version>
     <extra-enforcer-rules.version>1.12.1</extra-enforcer-rules.version>
@@ -216,7 +217,7 @@
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>
-        <artifactId>curator-framework</artifactId>
+        <artifactId>curator-recipes</artifactId>
         <version>${curator.version}</version>
         <exclusions>
           <exclusion>
@@ -230,6 +231,18 @@
           <exclusion>
             <groupId>commons-io</groupId>
             <artifactId>commons-io</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.kiwiproject</groupId>
+        <artifactId>consul-client</artifactId>
+        <version>${consul-client.version}</version>
+        <exclusions>
+          <!-- Retrofit's OkHttp 4; the client brings okhttp-jvm 5, which has the same classes. -->
+          <exclusion>
+            <groupId>com.squareup.okhttp3</groupId>
+            <artifactId>okhttp</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

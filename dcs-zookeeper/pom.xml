@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
-      <artifactId>curator-framework</artifactId>
+      <artifactId>curator-recipes</artifactId>
     </dependency>
     <!-- For TLS, and named by classes that are loaded without it, too. -->
     <dependency>

@@ -4,54 +4,39 @@ import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
-import java.util.function.Supplier;
-import org.apache.zookeeper.AddWatchMode;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.watch.PersistentWatcher;
 import org.apache.zookeeper.WatchedEvent;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.ZooKeeper;
-import org.jspecify.annotations.Nullable;
 
-/// Passes on what ZooKeeper tells of the nodes below the base.
+/// Turns the changes below the base node into hints. Curator's [PersistentWatcher] sets the watch
+/// again on every new connection, and ends with its client.
 final class ChangeHints {
 
     private final KeyPaths paths;
     private final Subscribers subscribers = new Subscribers();
-
-    /// Always the same, so that a connection that is asked again does not tell everything twice.
-    private final Watcher watcher = this::changed;
+    private boolean watching;
 
     ChangeHints(KeyPaths paths) {
         this.paths = paths;
     }
 
-    /// @param connection tells the present one
-    Subscription add(WakeUps wakeUps, Supplier<@Nullable ZooKeeper> connection) {
-        boolean first = subscribers.isEmpty();
+    /// The first subscriber starts the watch.
+    synchronized Subscription add(WakeUps wakeUps, CuratorFramework curator) {
         Subscription own = subscribers.add(wakeUps);
-        ZooKeeper now = connection.get();
-        if (now != null && first) {
-            ask(now);
+        if (!watching) {
+            watching = true;
+            PersistentWatcher watcher = new PersistentWatcher(curator, paths.base(), true);
+            watcher.getListenable().addListener(this::changed);
+            watcher.getResetListenable().addListener(this::connectionChanged);
+            watcher.start();
         }
         return own;
     }
 
-    /// A connection was made, or lost.
-    void turned(@Nullable ZooKeeper now) {
-        if (now != null && !subscribers.isEmpty()) {
-            ask(now);
-        }
+    /// The connection was lost, or the watch has just been set: changes may have been missed.
+    void connectionChanged() {
         subscribers.tell(WakeUps.Hint.CONNECTION);
-    }
-
-    private void ask(ZooKeeper now) {
-        now.addWatch(
-                paths.base(),
-                watcher,
-                AddWatchMode.PERSISTENT_RECURSIVE,
-                // Without a watch the loop still looks at every interval.
-                (_, _, _) -> {},
-                null);
     }
 
     private void changed(WatchedEvent event) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.apache.curator.ensemble.EnsembleProvider;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -30,7 +29,7 @@ final class WorkLine implements AutoCloseable {
 
     private final Dialer dialer;
     private final CuratorFramework curator;
-    private final Consumer<@Nullable ZooKeeper> listener;
+    private final Runnable whenLost;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -51,14 +50,10 @@ final class WorkLine implements AutoCloseable {
     }
 
     /// @param timeout of its session
-    /// @param listener hears when a connection is made, with the connection, and when it is lost
-    WorkLine(
-            Dialer dialer,
-            EnsembleProvider servers,
-            Duration timeout,
-            Consumer<@Nullable ZooKeeper> listener) {
+    /// @param whenLost is called when the connection is lost or given up
+    WorkLine(Dialer dialer, EnsembleProvider servers, Duration timeout, Runnable whenLost) {
         this.dialer = dialer;
-        this.listener = listener;
+        this.whenLost = whenLost;
         int millis = (int) timeout.toMillis();
         this.curator =
                 CuratorFrameworkFactory.builder()
@@ -109,17 +104,14 @@ final class WorkLine implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        listener.accept(connected ? self[0] : null);
+        if (!connected) {
+            whenLost.run();
+        }
     }
 
-    /// The connection, if there is one just now.
-    @Nullable ZooKeeper present() {
-        lock.lock();
-        try {
-            return connection;
-        } finally {
-            lock.unlock();
-        }
+    /// For recipes. Reads and writes do not use it, because it repeats them without a deadline.
+    CuratorFramework curator() {
+        return curator;
     }
 
     /// The present connection, waited for.
@@ -198,7 +190,7 @@ final class WorkLine implements AutoCloseable {
     }
 
     private void renew() {
-        listener.accept(null);
+        whenLost.run();
         try {
             curator.getZookeeperClient().reset();
         } catch (Exception e) {

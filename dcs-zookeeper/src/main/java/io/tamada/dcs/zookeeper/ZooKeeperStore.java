@@ -47,7 +47,7 @@ final class ZooKeeperStore implements KeyValueStore {
             TimeSource time) {
         this.layout = layout;
         this.hints = new ChangeHints(layout.paths());
-        this.work = new WorkLine(dialer, servers, timeout, hints::turned);
+        this.work = new WorkLine(dialer, servers, timeout, hints::connectionChanged);
         this.sessions = new LeaseSessions(dialer, time);
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
@@ -160,7 +160,7 @@ final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        return hints.add(wakeUps, work::present);
+        return hints.add(wakeUps, work.curator());
     }
 
     /// The ensemble has other servers than before: those that are gone are left.

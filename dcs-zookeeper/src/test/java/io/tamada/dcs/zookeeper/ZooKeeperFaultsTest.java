@@ -109,6 +109,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         configure(store, "config");
         Queue<Hint> heard = new ConcurrentLinkedQueue<>();
         store.watch(heard::add);
+        Eventually.await("the watch is set", () -> heard.contains(Hint.CONNECTION));
         for (int round = 0; round < 3; round++) {
             heard.clear();
             proxy.cut();
@@ -121,6 +122,26 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         configure(store, "sync");
         Eventually.await("the later change is heard", () -> heard.contains(Hint.SYNC));
         assertThat(heard).containsOnlyOnce(Hint.CONFIG);
+    }
+
+    @Test
+    @Tag("full")
+    void the_watch_is_set_again_in_a_new_session() throws Exception {
+        ZooKeeperServer server = closing(single(folder()));
+        server.start().serving();
+        ZooKeeperStore store = closing(Stores.open(Stores.section(server.port()), PATHS));
+        Queue<Hint> heard = new ConcurrentLinkedQueue<>();
+        store.watch(heard::add);
+        Eventually.await("the watch is set", () -> heard.contains(Hint.CONNECTION));
+        heard.clear();
+
+        store.serversChanged();
+
+        Eventually.await(
+                "the connection was given up and the watch is back",
+                () -> Collections.frequency(heard, Hint.CONNECTION) >= 2);
+        configure(store, "config");
+        Eventually.await("the change is heard", () -> heard.contains(Hint.CONFIG));
     }
 
     private static void configure(ZooKeeperStore store, String key) throws InterruptedException {
