@@ -12,7 +12,7 @@
   <artifactId>tamada-dcs-consul</artifactId>
 
   <name>Tamada store: Consul</name>
-  <description>The store on Consul, by its HTTP interface, in Patroni's layout</description>
+  <description>The store on Consul, by consul-client, in Patroni's layout</description>
 
   <properties>
     <module.name>io.tamada.dcs.consul</module.name>
@@ -24,9 +24,32 @@
       <artifactId>tamada-dcs-support</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.kiwiproject</groupId>
+      <artifactId>consul-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- The client's models carry annotations of a code generator that is not on the class path. -->
+            <arg>-Xlint:-classfile</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

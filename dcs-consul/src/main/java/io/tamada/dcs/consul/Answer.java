@@ -1,28 +1,26 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import org.jspecify.annotations.Nullable;
 
 /// What came of a request.
-sealed interface Answer {
+sealed interface Answer<T> {
+
+    /// The start of a text, for a message.
+    static String oneLine(@Nullable String text) {
+        String line = String.valueOf(text).strip().replaceAll("\\s+", " ");
+        return line.length() > 200 ? line.substring(0, 200) + "…" : line;
+    }
 
     /// Consul answered.
     ///
-    /// @param index of the newest change that the body knows of; 0 when it isn't told
-    record Answered(int status, String body, long index) implements Answer {
+    /// @param error the body of a response that is not a success
+    /// @param value what the client made of the response; null when it failed
+    /// @param resent the request was sent more than once, and only the last copy was answered
+    record Answered<T>(int status, String error, @Nullable T value, boolean resent)
+            implements Answer<T> {
 
         boolean isOk() {
             return status == 200;
-        }
-
-        /// The body as a tree; null for a body that is no JSON.
-        @Nullable Object json() {
-            try {
-                return Json.parse(body);
-            } catch (JsonException _) {
-                return null;
-            }
         }
 
         /// True when the answer is a no to this request, and not a complaint of a server that is in
@@ -35,14 +33,13 @@ sealed interface Answer {
         /// is not known to the others yet: it had no effect.
         boolean isTooEarly() {
             return status == 500
-                    && (body.startsWith("No cluster leader")
-                            || body.contains("Missing node registration"));
+                    && (error.startsWith("No cluster leader")
+                            || error.contains("Missing node registration"));
         }
 
         /// In one line.
         String problem() {
-            String line = body.strip().replaceAll("\\s+", " ");
-            String start = line.length() > 200 ? line.substring(0, 200) + "…" : line;
+            String start = oneLine(error);
             return status == 403
                     ? "not authorised: consul.token lacks a permission (" + start + ")"
                     : "Consul answered " + status + ": " + start;
@@ -52,5 +49,5 @@ sealed interface Answer {
     /// Nobody answered, or not in time.
     ///
     /// @param sent false when it is certain that no server has seen the request
-    record Silent(String problem, boolean sent) implements Answer {}
+    record Silent<T>(String problem, boolean sent) implements Answer<T> {}
 }

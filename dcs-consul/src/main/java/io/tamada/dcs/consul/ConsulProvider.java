@@ -64,16 +64,16 @@ public final class ConsulProvider implements DcsProvider {
             Duration ttl,
             TimeSource time) {
         ConsulSettings settings = ConsulSettings.of(section);
-        ConsulHttp http = new ConsulHttp(settings);
+        ConsulAgent agent = new ConsulAgent(settings);
         ConsulSettings.Service service = settings.service();
         ServiceRegistration registration =
                 member == null || service == null
                         ? null
                         : new ServiceRegistration(
-                                http,
+                                agent,
                                 new ServiceEntry.Template(scope, member.value(), service, ttl),
                                 time);
         String name = scope + "-" + (member == null ? "tool" : member.value());
-        return new ConsulStore(paths, settings, http, name, registration, time);
+        return new ConsulStore(paths, settings, agent, name, registration, time);
     }
 }

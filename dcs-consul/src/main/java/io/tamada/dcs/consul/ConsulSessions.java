@@ -1,18 +1,20 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.Json;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.kv.Value;
+import org.kiwiproject.consul.model.session.ImmutableSession;
+import org.kiwiproject.consul.model.session.SessionInfo;
+import org.kiwiproject.consul.option.ConsistencyMode;
 
 /// Opens and renews sessions.
 ///
@@ -33,14 +35,14 @@ final class ConsulSessions {
 
     private static final Pattern PART = Pattern.compile("([0-9.]+)(h|ms|m|s)");
 
-    private final ConsulHttp http;
+    private final ConsulAgent agent;
     private final Keys keys;
     private final String name;
     private final List<String> checks;
     private volatile Duration least = Duration.ZERO;
 
-    ConsulSessions(ConsulHttp http, Keys keys, String name, List<String> checks) {
-        this.http = http;
+    ConsulSessions(ConsulAgent agent, Keys keys, String name, List<String> checks) {
+        this.agent = agent;
         this.keys = keys;
         this.name = name;
         this.checks = List.copyOf(checks);
@@ -66,29 +68,30 @@ final class ConsulSessions {
     }
 
     private SessionResult opened(Duration half, Deadline by) throws InterruptedException {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("Name", name);
-        body.put("Checks", checks);
-        body.put("LockDelay", "0s");
-        body.put("Behavior", "delete");
-        body.put("TTL", half.toMillis() + "ms");
-        return switch (http.put("/v1/session/create", Json.compact(body), by)) {
+        ImmutableSession session =
+                ImmutableSession.builder()
+                        .name(name)
+                        .checks(checks)
+                        .lockDelay("0s")
+                        .behavior("delete")
+                        .ttl(half.toMillis() + "ms")
+                        .build();
+        return switch (agent.createSession(session, by)) {
             case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered answered -> granted(answered, half);
+            case Answer.Answered<String> answered -> granted(answered, half);
         };
     }
 
-    private static SessionResult granted(Answer.Answered answered, Duration half) {
-        if (answered.isOk()
-                && answered.json() instanceof Map<?, ?> tree
-                && tree.get("ID") instanceof String id) {
+    private static SessionResult granted(Answer.Answered<String> answered, Duration half) {
+        String id = answered.value();
+        if (answered.isOk() && id != null) {
             return new SessionResult.Granted(new Session(id, half.multipliedBy(FACTOR)));
         }
         boolean no =
                 answered.isRefusal()
-                        || answered.body().contains("Invalid Session TTL")
-                        || answered.body().contains("Check '")
-                        || answered.body().contains("Missing check");
+                        || answered.error().contains("Invalid Session TTL")
+                        || answered.error().contains("Check '")
+                        || answered.error().contains("Missing check");
         return no
                 ? new SessionResult.Lost(answered.problem())
                 : new SessionResult.Unknown(answered.problem());
@@ -117,12 +120,13 @@ final class ConsulSessions {
 
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
-        return switch (http.insist("/v1/session/renew/" + session.id(), by)) {
+        return switch (agent.renewSession(session.id(), by)) {
             case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered answered when answered.status() == 404 -> missing(session, by);
-            case Answer.Answered answered when !answered.isOk() ->
+            case Answer.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
+                    missing(session, by);
+            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered _ ->
+            case Answer.Answered<Optional<SessionInfo>> _ ->
                     ownedKey == null
                             ? new SessionResult.Granted(session)
                             : checked(session, ownedKey, by);
@@ -132,13 +136,12 @@ final class ConsulSessions {
     /// A server that has just started again denies sessions that it hasn't read from its log yet.
     /// Only a consistent answer waits for that.
     private SessionResult missing(Session session, Deadline by) throws InterruptedException {
-        String path = "/v1/session/info/" + session.id();
-        return switch (http.read(path, Map.of("consistent", ""), by)) {
+        return switch (agent.session(session.id(), by)) {
             case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered answered when !answered.isOk() ->
+            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered answered ->
-                    answered.json() instanceof List<?> found && found.isEmpty()
+            case Answer.Answered<Optional<SessionInfo>> answered ->
+                    Optional.empty().equals(answered.value())
                             ? new SessionResult.Lost(KeyValueStore.SESSION_LOST)
                             : new SessionResult.Unknown("Consul did not know the session yet");
         };
@@ -146,10 +149,10 @@ final class ConsulSessions {
 
     private SessionResult checked(Session session, String key, Deadline by)
             throws InterruptedException {
-        return switch (http.read(keys.keyAddress(key), Map.of("consistent", ""), by)) {
+        return switch (agent.key(keys.path(key), ConsistencyMode.CONSISTENT, by)) {
             case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered answered -> {
-                List<Entry> entries = keys.entries(answered);
+            case Answer.Answered<List<Value>> answered -> {
+                List<Entry> entries = keys.entries(answered.status(), answered.value());
                 if (entries == null) {
                     yield new SessionResult.Unknown(answered.problem());
                 }

@@ -8,8 +8,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.option.ConsistencyMode;
 
 /// A `consul` section, checked.
 ///
@@ -38,8 +38,8 @@ record ConsulSettings(
 
         /// What a request says of it. A lease may be granted by what is read, so that nobody ever
         /// asks for a stale answer.
-        Map<String, String> query() {
-            return this == DEFAULT ? Map.of() : Map.of("consistent", "");
+        ConsistencyMode mode() {
+            return this == DEFAULT ? ConsistencyMode.DEFAULT : ConsistencyMode.CONSISTENT;
         }
     }
 

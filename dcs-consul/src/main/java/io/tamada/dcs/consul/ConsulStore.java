@@ -13,14 +13,18 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.kv.TxResponse;
+import org.kiwiproject.consul.model.kv.Value;
+import org.kiwiproject.consul.option.ConsistencyMode;
 
 /// One cluster's keys in Consul. Each write is one transaction, also where a key passes from one
 /// session to another.
 final class ConsulStore implements KeyValueStore {
 
     private static final String CLOSED = "this store is closed";
+    private static final int ROLLED_BACK = 409;
     private static final Revision GONE = new Revision("gone");
 
     private static final DcsCapabilities CAPABILITIES =
@@ -33,10 +37,10 @@ final class ConsulStore implements KeyValueStore {
                     false);
 
     private final Keys keys;
-    private final ConsulHttp http;
+    private final ConsulAgent agent;
     private final ConsulSessions sessions;
     private final ConsulWatch watch;
-    private final Map<String, String> readMode;
+    private final ConsistencyMode readMode;
     private final @Nullable ServiceRegistration service;
     private volatile boolean closed;
 
@@ -45,21 +49,21 @@ final class ConsulStore implements KeyValueStore {
     ConsulStore(
             KeyPaths paths,
             ConsulSettings settings,
-            ConsulHttp http,
+            ConsulAgent agent,
             String sessionName,
             @Nullable ServiceRegistration service,
             TimeSource time) {
         this.keys = new Keys(paths);
-        this.http = http;
-        this.sessions = new ConsulSessions(http, keys, sessionName, settings.checks());
-        this.watch = new ConsulWatch(http, keys, time);
-        this.readMode = settings.consistency().query();
+        this.agent = agent;
+        this.sessions = new ConsulSessions(agent, keys, sessionName, settings.checks());
+        this.watch = new ConsulWatch(agent, keys, time);
+        this.readMode = settings.consistency().mode();
         this.service = service;
     }
 
     @Override
     public void reload(ConfigDocument section) {
-        http.use(ConsulSettings.of(section).token());
+        agent.use(ConsulSettings.of(section).token());
     }
 
     @Override
@@ -72,11 +76,11 @@ final class ConsulStore implements KeyValueStore {
         if (closed) {
             return new Range.Unknown(CLOSED);
         }
-        return switch (http.read(keys.treeAddress(), with(readMode, "recurse"), by)) {
+        return switch (agent.tree(keys.prefix(), readMode, by)) {
             case Answer.Silent(String problem, _) -> new Range.Unknown(problem);
-            case Answer.Answered answered when answered.status() == 404 -> empty(by);
-            case Answer.Answered answered -> {
-                List<Entry> entries = keys.entries(answered);
+            case Answer.Answered<List<Value>> answered when answered.status() == 404 -> empty(by);
+            case Answer.Answered<List<Value>> answered -> {
+                List<Entry> entries = keys.entries(answered.status(), answered.value());
                 yield entries == null
                         ? new Range.Unknown(answered.problem())
                         : new Range.Seen(entries);
@@ -87,9 +91,9 @@ final class ConsulStore implements KeyValueStore {
     /// From a list Consul leaves out what the token may not read, so that a cluster that is hidden
     /// looks like one that isn't there. Asked for a single key it says which of the two it is.
     private Range empty(Deadline by) throws InterruptedException {
-        return switch (http.read(keys.treeAddress(), readMode, by)) {
+        return switch (agent.key(keys.prefix(), readMode, by)) {
             case Answer.Silent(String problem, _) -> new Range.Unknown(problem);
-            case Answer.Answered answered ->
+            case Answer.Answered<List<Value>> answered ->
                     answered.status() == 404
                             ? new Range.Seen(List.of())
                             : new Range.Unknown(answered.problem());
@@ -99,12 +103,6 @@ final class ConsulStore implements KeyValueStore {
     @Override
     public @Nullable List<Entry> told(Duration within) {
         return watch.told(within);
-    }
-
-    private static Map<String, String> with(Map<String, String> query, String flag) {
-        return query.isEmpty()
-                ? Map.of(flag, "")
-                : Map.of(flag, "", query.keySet().iterator().next(), "");
     }
 
     @Override
@@ -125,14 +123,14 @@ final class ConsulStore implements KeyValueStore {
             throws InterruptedException {
         String path = keys.path(key);
         return switch (when) {
-            case Precondition.Whatever _ -> applied(new Transaction().set(path, value), by);
+            case Precondition.Whatever _ -> applied(new Transaction(path).set(value), by);
             case Precondition.Absent _ ->
-                    applied(new Transaction().compareAndSet(path, value, 0), by);
+                    applied(new Transaction(path).compareAndSet(value, 0), by);
             case Precondition.At(Revision revision) -> {
                 long index = index(revision);
                 yield index == 0
                         ? changed()
-                        : applied(new Transaction().compareAndSet(path, value, index), by);
+                        : applied(new Transaction(path).compareAndSet(value, index), by);
             }
         };
     }
@@ -144,24 +142,23 @@ final class ConsulStore implements KeyValueStore {
             throws InterruptedException {
         String path = keys.path(key);
         if (when instanceof Precondition.Absent) {
-            return applied(
-                    new Transaction().compareAndSet(path, value, 0).lock(path, value, session), by);
+            return applied(new Transaction(path).createLocked(value, session), by);
         }
         long index = when instanceof Precondition.At(Revision revision) ? index(revision) : -1;
         if (index == 0) {
             return changed();
         }
-        WriteResult first = applied(guarded(path, index).lock(path, value, session), by);
+        WriteResult first = applied(guarded(path, index).lock(value, session), by);
         return first instanceof WriteResult.Refused(String reason)
                         && reason.endsWith("lock is already held")
-                ? applied(guarded(path, index).delete(path).lock(path, value, session), by)
+                ? applied(guarded(path, index).delete().lock(value, session), by)
                 : first;
     }
 
     /// @param index -1 for no guard
     private static Transaction guarded(String path, long index) {
-        Transaction transaction = new Transaction();
-        return index < 0 ? transaction : transaction.requireIndex(path, index);
+        Transaction transaction = new Transaction(path);
+        return index < 0 ? transaction : transaction.requireIndex(index);
     }
 
     @Override
@@ -172,58 +169,87 @@ final class ConsulStore implements KeyValueStore {
         }
         String path = keys.path(key);
         if (when instanceof Precondition.Whatever) {
-            return applied(new Transaction().delete(path), by);
+            return applied(new Transaction(path).delete(), by);
         }
         if (when instanceof Precondition.At(Revision revision) && index(revision) > 0) {
-            WriteResult guarded = applied(guarded(path, index(revision)).delete(path), by);
+            WriteResult guarded = applied(guarded(path, index(revision)).delete(), by);
             if (!(guarded instanceof WriteResult.Refused)) {
                 return guarded;
             }
         }
         // It may be gone, which is as good as deleted.
-        return switch (exists(key, by)) {
+        return switch (agent.key(path, ConsistencyMode.CONSISTENT, by)) {
             case Answer.Silent(String problem, _) -> new WriteResult.Unknown(problem);
-            case Answer.Answered answered when answered.status() == 404 ->
+            case Answer.Answered<List<Value>> answered when answered.status() == 404 ->
                     new WriteResult.Applied(GONE);
-            case Answer.Answered answered ->
+            case Answer.Answered<List<Value>> answered ->
                     answered.isOk() ? changed() : new WriteResult.Refused(answered.problem());
         };
-    }
-
-    private Answer exists(String key, Deadline by) throws InterruptedException {
-        return http.read(keys.keyAddress(key), Map.of("consistent", ""), by);
     }
 
     @Override
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
         String path = keys.path(key);
-        return applied(new Transaction().requireSession(path, session.id()).delete(path), by);
+        return applied(new Transaction(path).requireSession(session.id()).delete(), by);
     }
 
     @Override
     public WriteResult removeAll(Deadline by) throws InterruptedException {
-        return applied(new Transaction().deleteTree(keys.prefix()), by);
+        return applied(new Transaction(keys.prefix()).deleteTree(), by);
     }
 
     private WriteResult applied(Transaction transaction, Deadline by) throws InterruptedException {
         if (closed) {
             return new WriteResult.Unknown(CLOSED);
         }
-        return switch (http.put("/v1/txn", transaction.json(), by)) {
+        return switch (agent.commit(transaction, by)) {
             case Answer.Silent(String problem, _) -> new WriteResult.Unknown(problem);
-            case Answer.Answered answered when answered.isOk() -> {
-                Long index = transaction.written(answered);
-                watch.wrote(index);
-                yield new WriteResult.Applied(index == null ? GONE : Revision.of(index));
-            }
-            case Answer.Answered answered when answered.status() == 409 ->
-                    new WriteResult.Refused(reason(Transaction.objection(answered)));
-            case Answer.Answered answered ->
-                    answered.isRefusal()
-                            ? new WriteResult.Refused(answered.problem())
-                            : new WriteResult.Unknown(answered.problem());
+            case Answer.Answered<TxResponse> answered when answered.isOk() ->
+                    done(transaction.written(answered.value()));
+            case Answer.Answered<TxResponse> answered when !answered.isRefusal() ->
+                    new WriteResult.Unknown(answered.problem());
+            case Answer.Answered<TxResponse> answered when answered.resent() ->
+                    readBack(transaction, answered, by);
+            case Answer.Answered<TxResponse> answered -> refused(answered);
         };
+    }
+
+    private static WriteResult refused(Answer.Answered<TxResponse> answered) {
+        return new WriteResult.Refused(
+                answered.status() == ROLLED_BACK
+                        ? reason(Transaction.objection(answered))
+                        : answered.problem());
+    }
+
+    /// @param index of the change; null when it is not known
+    private WriteResult done(@Nullable Long index) {
+        watch.wrote(index);
+        return new WriteResult.Applied(index == null ? GONE : Revision.of(index));
+    }
+
+    /// A resent transaction was refused, perhaps because its first copy had been applied. The key
+    /// tells, unless somebody else has written it since.
+    private WriteResult readBack(
+            Transaction transaction, Answer.Answered<TxResponse> refusal, Deadline by)
+            throws InterruptedException {
+        if (agent.key(transaction.path(), ConsistencyMode.CONSISTENT, by)
+                instanceof Answer.Answered<List<Value>> answered) {
+            if (transaction.isDeletion() && answered.status() == 404) {
+                return done(null);
+            }
+            for (Value found : Objects.requireNonNullElse(answered.value(), List.<Value>of())) {
+                if (transaction.wrote(found)) {
+                    return done(found.getModifyIndex());
+                }
+                // A first copy that is still on its way meets the same objection.
+                if (transaction.leftUntouched(found) && refusal.status() == ROLLED_BACK) {
+                    return refused(refusal);
+                }
+            }
+        }
+        return new WriteResult.Unknown(
+                "the answer was lost, and the write was refused when it was sent again");
     }
 
     private static String reason(String objection) {
@@ -272,7 +298,7 @@ final class ConsulStore implements KeyValueStore {
                 service.close();
             }
             watch.close();
-            http.close();
+            agent.close();
         }
     }
 }

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.ConsulResponse;
+import org.kiwiproject.consul.model.kv.Value;
 
 /// Tells of changes: a read that Consul answers when something has changed, or after a while, and
 /// another one after that. It runs while somebody listens.
@@ -29,7 +31,7 @@ final class ConsulWatch implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final ConsulHttp http;
+    private final ConsulAgent agent;
     private final Keys keys;
     private final TimeSource time;
     private final Subscribers subscribers = new Subscribers();
@@ -46,8 +48,8 @@ final class ConsulWatch implements AutoCloseable {
     /// is certain to show them.
     private final AtomicLong unnumbered = new AtomicLong();
 
-    ConsulWatch(ConsulHttp http, Keys keys, TimeSource time) {
-        this.http = http;
+    ConsulWatch(ConsulAgent agent, Keys keys, TimeSource time) {
+        this.agent = agent;
         this.keys = keys;
         this.time = time;
     }
@@ -144,24 +146,21 @@ final class ConsulWatch implements AutoCloseable {
     /// What is seen after a change, or after a while; null when it can't be read.
     private @Nullable Seen next(Seen seen) throws InterruptedException {
         long changes = unnumbered.get();
-        Map<String, String> query =
-                Map.of(
-                        "recurse",
-                        "",
-                        "index",
-                        Long.toString(seen.index()),
-                        "wait",
-                        WAIT.toSeconds() + "s");
-        if (!(http.get(keys.treeAddress(), query, Deadline.after(time, GIVEN_UP))
-                instanceof Answer.Answered answered)) {
+        if (!(agent.awaitTree(keys.prefix(), seen.index(), WAIT, Deadline.after(time, GIVEN_UP))
+                instanceof Answer.Answered<ConsulResponse<List<Value>>> answered)) {
             return null;
         }
-        List<Entry> entries = keys.entries(answered);
+        ConsulResponse<List<Value>> response = answered.value();
+        if (response == null) {
+            return null;
+        }
+        List<Entry> entries = keys.entries(answered.status(), response.getResponse());
         if (entries == null) {
             return null;
         }
         // An index that went back is of a Consul that was restored: begin from the start.
-        long index = answered.index() < seen.index() ? 0 : Math.max(1, answered.index());
+        long told = response.getIndex().longValue();
+        long index = told < seen.index() ? 0 : Math.max(1, told);
         return new Seen(index, entries, time.nanos(), changes);
     }
 

@@ -4,11 +4,10 @@ import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.ha.model.Revision;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.kv.Value;
 
 /// Where a cluster's keys lie in Consul: as everywhere, without the leading slash.
 record Keys(KeyPaths paths) {
@@ -22,55 +21,30 @@ record Keys(KeyPaths paths) {
         return paths.prefix().substring(1);
     }
 
-    /// The address at which all keys are read.
-    String treeAddress() {
-        return address(prefix());
-    }
-
-    String keyAddress(String key) {
-        return address(path(key));
-    }
-
-    private static String address(String path) {
-        return "/v1/kv/" + ConsulHttp.escaped(path).replace("%2F", "/");
-    }
-
-    /// The entries in the body of a read; null when it is none. A 404 is a key that is absent, and
-    /// for all of them also that the token may read none.
-    @Nullable List<Entry> entries(Answer.Answered answer) {
-        if (answer.status() == 404) {
+    /// The entries of a read; null when it has failed. A 404 is a key that is absent, and for a
+    /// tree also that the token may read none.
+    @Nullable List<Entry> entries(int status, @Nullable List<Value> values) {
+        if (status == 404) {
             return List.of();
         }
-        if (!answer.isOk() || !(answer.json() instanceof List<?> list)) {
+        if (status != 200 || values == null) {
             return null;
         }
-        List<Entry> entries = new ArrayList<>();
-        for (Object one : list) {
-            Entry entry = one instanceof Map<?, ?> map ? entry(map) : null;
-            if (entry != null) {
-                entries.add(entry);
-            }
-        }
-        return entries;
-    }
-
-    private @Nullable Entry entry(Map<?, ?> map) {
-        if (!(map.get("Key") instanceof String path)
-                || !(map.get("ModifyIndex") instanceof Long index)) {
+        try {
+            return values.stream().flatMap(value -> entry(value).stream()).toList();
+        } catch (IllegalArgumentException _) {
+            // A value is not Base64.
             return null;
         }
-        String key = paths.relative("/" + path);
-        String value = map.get("Value") instanceof String text ? decoded(text) : "";
-        return key == null
-                ? null
-                : new Entry(
-                        key,
-                        value,
-                        Revision.of(index),
-                        map.get("Session") instanceof String session ? session : null);
     }
 
-    private static String decoded(String base64) {
-        return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    private Optional<Entry> entry(Value value) {
+        return Optional.ofNullable(paths.relative("/" + value.getKey()))
+                .map(key ->
+                        new Entry(
+                                key,
+                                value.getValueAsString(StandardCharsets.UTF_8).orElse(""),
+                                Revision.of(value.getModifyIndex()),
+                                value.getSession().orElse(null)));
     }
 }

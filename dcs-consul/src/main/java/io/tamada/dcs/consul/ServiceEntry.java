@@ -7,12 +7,14 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.agent.ImmutableRegCheck;
+import org.kiwiproject.consul.model.agent.ImmutableRegistration;
+import org.kiwiproject.consul.model.agent.Registration;
 
 /// A member as a service of Consul.
 ///
@@ -62,26 +64,23 @@ record ServiceEntry(String address, int port, List<String> tags, String checkUrl
             }
         }
 
-        /// The body of a registration.
-        String json(ServiceEntry entry) {
-            Map<String, Object> check = new LinkedHashMap<>();
-            check.put("HTTP", entry.checkUrl());
-            check.put("Interval", settings.interval());
-            check.put(
-                    "DeregisterCriticalServiceAfter",
-                    ttl.multipliedBy(DEREGISTER_FACTOR).toSeconds() + "s");
-            if (settings.tlsServerName() != null) {
-                check.put("TLSServerName", settings.tlsServerName());
-            }
-            Map<String, Object> body = new LinkedHashMap<>();
-            body.put("ID", id());
-            body.put("Name", serviceName(scope));
-            body.put("Address", entry.address());
-            body.put("Port", entry.port());
-            body.put("Tags", entry.tags());
-            body.put("EnableTagOverride", true);
-            body.put("Check", check);
-            return Json.compact(body);
+        Registration registration(ServiceEntry entry) {
+            Registration.RegCheck check =
+                    ImmutableRegCheck.builder()
+                            .http(entry.checkUrl())
+                            .interval(settings.interval())
+                            .deregisterCriticalServiceAfter(
+                                    ttl.multipliedBy(DEREGISTER_FACTOR).toSeconds() + "s")
+                            .build();
+            return ImmutableRegistration.builder()
+                    .id(id())
+                    .name(serviceName(scope))
+                    .address(entry.address())
+                    .port(entry.port())
+                    .tags(entry.tags())
+                    .enableTagOverride(true)
+                    .check(check)
+                    .build();
         }
     }
 

@@ -18,7 +18,7 @@ final class ServiceRegistration implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
 
-    private final ConsulHttp http;
+    private final ConsulAgent agent;
     private final ServiceEntry.Template template;
     private final TimeSource time;
     private final String key;
@@ -33,8 +33,8 @@ final class ServiceRegistration implements AutoCloseable {
     private boolean failing;
     private @Nullable Thread working;
 
-    ServiceRegistration(ConsulHttp http, ServiceEntry.Template template, TimeSource time) {
-        this.http = http;
+    ServiceRegistration(ConsulAgent agent, ServiceEntry.Template template, TimeSource time) {
+        this.agent = agent;
         this.template = template;
         this.time = time;
         this.key = KeyPaths.MEMBERS + template.member();
@@ -103,21 +103,21 @@ final class ServiceRegistration implements AutoCloseable {
     /// Null on success, else the problem.
     private @Nullable String done(@Nullable ServiceEntry entry) throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
-        Answer answer =
+        Answer<String> answer =
                 entry == null
-                        ? http.put(
-                                "/v1/agent/service/deregister/" + ConsulHttp.escaped(template.id()),
-                                "",
-                                by)
-                        : http.put("/v1/agent/service/register", template.json(entry), by);
+                        ? agent.deregister(template.id(), by)
+                        : agent.register(
+                                template.registration(entry),
+                                template.settings().tlsServerName(),
+                                by);
         return switch (answer) {
             case Answer.Silent(String problem, _) -> problem;
-            case Answer.Answered answered -> {
+            case Answer.Answered<String> answered -> {
                 // What isn't registered is as good as deregistered; Consul says 404, or 500.
                 boolean unknown =
                         entry == null
                                 && (answered.status() == 404
-                                        || answered.body().contains("Unknown service"));
+                                        || answered.error().contains("Unknown service"));
                 yield answered.isOk() || unknown ? null : answered.problem();
             }
         };

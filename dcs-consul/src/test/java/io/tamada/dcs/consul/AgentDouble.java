@@ -12,11 +12,13 @@ import java.util.function.Function;
 /// Answers in the place of a Consul agent.
 final class AgentDouble implements AutoCloseable {
 
-    /// @param status as in `200 OK`
+    /// @param status as in `200 OK`; header lines may follow
     record Reply(String status, String body) {}
 
     private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Function<String, Reply> answers;
+
+    private volatile String lastBody = "";
 
     /// @param answers gives the answer to a path with its query; called by one thread
     AgentDouble(Function<String, Reply> answers) throws IOException {
@@ -24,8 +26,12 @@ final class AgentDouble implements AutoCloseable {
         Thread.ofVirtual().start(this::serve);
     }
 
-    ConsulHttp client() {
-        return new ConsulHttp(ConsulSettings.of(Stores.section(socket.getLocalPort())));
+    ConsulAgent client() {
+        return new ConsulAgent(ConsulSettings.of(Stores.section(socket.getLocalPort())));
+    }
+
+    String lastBody() {
+        return lastBody;
     }
 
     private void serve() {
@@ -51,7 +57,11 @@ final class AgentDouble implements AutoCloseable {
             }
             line = in.readLine();
         }
-        long _ = in.skip(length);
+        char[] body = new char[(int) length];
+        for (int at = 0, read = 0; at < body.length && read >= 0; at += read) {
+            read = in.read(body, at, body.length - at);
+        }
+        lastBody = new String(body);
         Reply reply = answers.apply(path);
         client.getOutputStream()
                 .write(

@@ -178,7 +178,8 @@ class ConsulAccessTest {
         ConsulServer server =
                 closing(ConsulServer.single(folder("server"), "", false)).start().serving();
         ConsulStore store = store(with(server, Map.of("consistency", "stale", "dc", "dc1")));
-        works(store);
+        assertThat(server.get("/v1/session/info/" + works(store).id()))
+                .doesNotContain("serfHealth");
         SessionResult brief = store.openSession(Duration.ofSeconds(6), soon());
         assertThat(brief).isInstanceOf(SessionResult.Granted.class);
         assertThat(((SessionResult.Granted) brief).session().ttl())
@@ -227,8 +228,9 @@ class ConsulAccessTest {
                 "the replica is registered",
                 () -> services(server).contains("\"Tags\":[\"blue\",\"replica\"]"));
         // As Consul does by itself when the member was away for long: its session is gone, too.
-        try (ConsulHttp http = new ConsulHttp(ConsulSettings.of(Stores.section(server.port())))) {
-            http.put("/v1/agent/service/deregister/demo%2Fone", "", soon());
+        try (ConsulAgent agent =
+                new ConsulAgent(ConsulSettings.of(Stores.section(server.port())))) {
+            agent.deregister("demo/one", soon());
         }
         assertThat(services(server)).isEqualTo("{}");
         session = works(store);

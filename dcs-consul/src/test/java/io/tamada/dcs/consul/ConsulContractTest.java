@@ -32,6 +32,12 @@ class ConsulContractTest extends DcsServerContract {
                 false);
     }
 
+    /// OkHttp and consul-client each keep daemon threads for the whole JVM.
+    @Override
+    protected boolean isShared(Thread thread) {
+        return thread.getName().matches("(OkHttp|Okio|event-executor).*");
+    }
+
     @Override
     protected DistributedConfigStore open(
             int port, KeyPaths paths, @Nullable MemberName member, Duration ttl) {

@@ -15,6 +15,11 @@ class ConsulSessionsTest {
 
     private static final Session OURS = new Session("ours", Duration.ofSeconds(30));
 
+    private static final String KNOWN =
+            """
+            [{"ID": "ours", "Node": "n", "Behavior": "delete", "LockDelay": 0, "CreateIndex": 1}]
+            """;
+
     /// Renews a session that the server denies at first.
     ///
     /// @param consistent what it says when it is asked for a consistent answer
@@ -24,7 +29,7 @@ class ConsulSessionsTest {
                                 path.equals("/v1/session/info/ours?consistent")
                                         ? new Reply("200 OK", consistent)
                                         : new Reply("404 Not Found", ""));
-                ConsulHttp http = agent.client()) {
+                ConsulAgent http = agent.client()) {
             Keys keys = new Keys(KeyPaths.of("/service", "demo", null));
             return new ConsulSessions(http, keys, "a", List.of())
                     .renew(OURS, null, Deadline.after(Stores.TIME, Duration.ofSeconds(30)));
@@ -34,7 +39,8 @@ class ConsulSessionsTest {
     @Test
     void a_session_that_a_server_denies_before_it_has_read_its_log_is_not_called_lost()
             throws Exception {
-        assertThat(renewed("[{\"ID\": \"ours\"}]")).isInstanceOf(SessionResult.Unknown.class);
+        assertThat(renewed(KNOWN))
+                .isEqualTo(new SessionResult.Unknown("Consul did not know the session yet"));
         assertThat(renewed("[]")).isInstanceOf(SessionResult.Lost.class);
     }
 }

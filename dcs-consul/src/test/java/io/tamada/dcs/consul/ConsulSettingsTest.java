@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.kiwiproject.consul.option.ConsistencyMode;
 
 class ConsulSettingsTest {
 
@@ -42,8 +43,8 @@ class ConsulSettingsTest {
     @Test
     void words_and_files_are_looked_at() {
         assertThat(of(Map.of()).consistency()).isEqualTo(ConsulSettings.Consistency.CONSISTENT);
-        assertThat(of(Map.of("consistency", "stale")).consistency().query())
-                .containsOnlyKeys("consistent");
+        assertThat(of(Map.of("consistency", "stale")).consistency().mode())
+                .isEqualTo(ConsistencyMode.CONSISTENT);
         assertThat(of(Map.of("checks", "a, b")).checks()).containsExactly("a", "b");
         wrong(Map.of("consistency", "perhaps"), "consistency: 'perhaps' is not");
         wrong(

@@ -33,7 +33,7 @@ class ServiceRegistrationTest {
                         new ConsulSettings.Service(List.of(), "5s", null),
                         Duration.ofSeconds(30));
         try (AgentDouble agent = new AgentDouble(this::answer);
-                ConsulHttp http = agent.client();
+                ConsulAgent http = agent.client();
                 ServiceRegistration service =
                         new ServiceRegistration(http, template, Stores.TIME)) {
             service.written("members/a", RUNNING);

@@ -1,0 +1,151 @@
+package io.tamada.dcs.consul;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.tls.TlsFailures;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.Objects;
+import okhttp3.Interceptor;
+import okhttp3.MediaType;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSink;
+import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.Consul;
+import org.kiwiproject.consul.ConsulException;
+
+/// One execution of a [Call]. It records what consul-client does not report: how often the request
+/// was sent, and the status and text of the response.
+///
+/// Only [#cancel] is called from another thread.
+final class Attempt<T> {
+
+    private static final long ERROR_BYTES_MAX = 64 << 10;
+
+    private final Call<T> call;
+    private final String server;
+    private int transmissions;
+    private int status;
+    private String error = "";
+    private okhttp3.@Nullable Call running;
+    private boolean cancelled;
+
+    /// @param server for messages
+    Attempt(Call<T> call, String server) {
+        this.call = call;
+        this.server = server;
+    }
+
+    /// Blocks until there is a response, the connection fails, or the attempt is cancelled.
+    Answer<T> run(Consul consul) {
+        try {
+            T value = call.invocation().apply(consul);
+            return new Answer.Answered<>(status, error, value, transmissions > 1);
+        } catch (ConsulException e) {
+            return e.hasCode()
+                    ? new Answer.Answered<>(status, error, null, transmissions > 1)
+                    : silent(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (RuntimeException e) {
+            // The client throws whatever a malformed response leads to.
+            return silent(e);
+        }
+    }
+
+    private Answer<T> silent(Throwable cause) {
+        String problem =
+                switch (cause) {
+                    case ConnectException _ -> "can't be connected to";
+                    case UnknownHostException _ -> "not a known host";
+                    default ->
+                            TlsFailures.describe(cause)
+                                    .orElse(
+                                            (status == 0 ? "no answer: " : "unreadable answer: ")
+                                                    + Answer.oneLine(cause.getMessage()));
+                };
+        return new Answer.Silent<>(server + ": " + problem, transmissions > 0);
+    }
+
+    /// Sends the request that the invocation has made.
+    Response proceed(Interceptor.Chain chain, Request request) throws IOException {
+        begin(chain.call());
+        Request amended = call.amend(request);
+        RequestBody body = amended.body();
+        Response response =
+                chain.proceed(
+                        body == null
+                                ? amended
+                                : amended.newBuilder()
+                                        .method(amended.method(), new CountedBody(body))
+                                        .build());
+        try {
+            check(response);
+        } catch (IOException e) {
+            response.close();
+            throw e;
+        }
+        return response;
+    }
+
+    private void check(Response response) throws IOException {
+        // The 404 of another page must not pass for an absent key.
+        for (Response at = response; at != null; at = at.priorResponse()) {
+            if (at.isRedirect()) {
+                throw new IOException("redirected to " + at.header("Location"));
+            }
+        }
+        if (response.body().source().request(Json.LENGTH_MAX + 1L)) {
+            throw new IOException("the response is larger than " + Json.LENGTH_MAX + " bytes");
+        }
+        status = response.code();
+        error = response.isSuccessful() ? "" : response.peekBody(ERROR_BYTES_MAX).string();
+    }
+
+    private synchronized void begin(okhttp3.Call started) throws IOException {
+        if (cancelled) {
+            throw new IOException("cancelled");
+        }
+        running = started;
+    }
+
+    /// Nothing is sent or resent after this.
+    synchronized void cancel() {
+        cancelled = true;
+        if (running != null) {
+            running.cancel();
+        }
+    }
+
+    /// OkHttp writes the body once for each time that it sends the request, and never resends a
+    /// one-shot body.
+    private final class CountedBody extends RequestBody {
+
+        private final RequestBody body;
+
+        CountedBody(RequestBody body) {
+            this.body = body;
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            return body.contentType();
+        }
+
+        @Override
+        public long contentLength() throws IOException {
+            return body.contentLength();
+        }
+
+        @Override
+        public boolean isOneShot() {
+            return !call.mayResend();
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            transmissions++;
+            body.writeTo(sink);
+        }
+    }
+}

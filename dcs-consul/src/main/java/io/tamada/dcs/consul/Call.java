@@ -1,0 +1,59 @@
+package io.tamada.dcs.consul;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okio.Buffer;
+import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.Consul;
+import org.kiwiproject.consul.util.Jackson;
+
+/// A call of consul-client that makes one request, with what the client's API cannot express.
+///
+/// @param mayResend whether the HTTP client may send it again when its connection breaks
+/// @param flag a query parameter to add
+/// @param bodyEdit changes the JSON body
+record Call<T>(
+        Function<Consul, T> invocation,
+        boolean mayResend,
+        @Nullable String flag,
+        @Nullable Consumer<ObjectNode> bodyEdit) {
+
+    static <T> Call<T> of(Function<Consul, T> invocation) {
+        return new Call<>(invocation, true, null, null);
+    }
+
+    Call<T> atMostOnce() {
+        return new Call<>(invocation, false, flag, bodyEdit);
+    }
+
+    Call<T> withFlag(String name) {
+        return new Call<>(invocation, mayResend, name, bodyEdit);
+    }
+
+    Call<T> withBody(Consumer<ObjectNode> edit) {
+        return new Call<>(invocation, mayResend, flag, edit);
+    }
+
+    /// The client's request with the flag and the edit.
+    Request amend(Request request) throws IOException {
+        Request.Builder amended = request.newBuilder();
+        if (flag != null) {
+            amended.url(request.url().newBuilder().addQueryParameter(flag, null).build());
+        }
+        RequestBody body = request.body();
+        if (bodyEdit != null && body != null) {
+            Buffer bytes = new Buffer();
+            body.writeTo(bytes);
+            ObjectNode json = Jackson.MAPPER.readValue(bytes.readByteArray(), ObjectNode.class);
+            bodyEdit.accept(json);
+            amended.method(
+                    request.method(),
+                    RequestBody.create(Jackson.MAPPER.writeValueAsBytes(json), body.contentType()));
+        }
+        return amended.build();
+    }
+}

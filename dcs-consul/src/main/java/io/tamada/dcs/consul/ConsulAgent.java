@@ -1,0 +1,203 @@
+package io.tamada.dcs.consul;
+
+import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.time.Deadline;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.ConsulResponse;
+import org.kiwiproject.consul.model.agent.Registration;
+import org.kiwiproject.consul.model.kv.Operation;
+import org.kiwiproject.consul.model.kv.TxResponse;
+import org.kiwiproject.consul.model.kv.Value;
+import org.kiwiproject.consul.model.session.Session;
+import org.kiwiproject.consul.model.session.SessionInfo;
+import org.kiwiproject.consul.option.ConsistencyMode;
+import org.kiwiproject.consul.option.ImmutableQueryOptions;
+import org.kiwiproject.consul.option.ImmutableTransactionOptions;
+import org.kiwiproject.consul.option.QueryOptions;
+import org.kiwiproject.consul.option.TransactionOptions;
+
+/// The calls of consul-client that this backend uses, each bounded by a deadline.
+///
+/// Reads and renewals are repeated until the deadline. Anything else is repeated here only while it
+/// is certain that it had no effect.
+final class ConsulAgent implements AutoCloseable {
+
+    private static final Duration SHARE_MIN = Duration.ofMillis(3500);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Optional<String> datacenter;
+    private final Transport transport;
+
+    ConsulAgent(ConsulSettings settings) {
+        this.datacenter = Optional.ofNullable(settings.datacenter());
+        this.transport = new Transport(settings);
+    }
+
+    void use(@Nullable String token) {
+        transport.use(token);
+    }
+
+    // ---- keys
+
+    /// The key, or nothing with status 404.
+    Answer<List<Value>> key(String path, ConsistencyMode mode, Deadline by)
+            throws InterruptedException {
+        QueryOptions options = query().consistencyMode(mode).build();
+        return idempotent(
+                Call.of(consul ->
+                        consul.keyValueClient().getValue(path, options).stream().toList()),
+                by);
+    }
+
+    /// The keys with this prefix, or nothing with status 404.
+    Answer<List<Value>> tree(String prefix, ConsistencyMode mode, Deadline by)
+            throws InterruptedException {
+        QueryOptions options = query().consistencyMode(mode).build();
+        return idempotent(
+                Call.of(consul -> consul.keyValueClient().getValues(prefix, options)), by);
+    }
+
+    /// One blocking query: it is answered after a change beyond `index`, or after `wait`.
+    Answer<ConsulResponse<List<Value>>> awaitTree(
+            String prefix, long index, Duration wait, Deadline by) throws InterruptedException {
+        QueryOptions options =
+                query().index(BigInteger.valueOf(index)).wait(wait.toSeconds() + "s").build();
+        return transport.send(
+                Call.of(consul ->
+                        consul.keyValueClient().getConsulResponseWithValues(prefix, options)),
+                by);
+    }
+
+    private ImmutableQueryOptions.Builder query() {
+        return ImmutableQueryOptions.builder().datacenter(datacenter);
+    }
+
+    Answer<TxResponse> commit(Transaction transaction, Deadline by) throws InterruptedException {
+        TransactionOptions options =
+                ImmutableTransactionOptions.builder().datacenter(datacenter).build();
+        Operation[] operations = transaction.operations().toArray(Operation[]::new);
+        Call<TxResponse> call =
+                Call.of(consul ->
+                        consul.keyValueClient()
+                                .performTransaction(options, operations)
+                                .getResponse());
+        return write(transaction.isRepeatable() ? call : call.atMostOnce(), by);
+    }
+
+    // ---- sessions
+
+    /// Answers with the ID. A session that a resend creates in addition owns nothing, and expires.
+    Answer<String> createSession(Session session, Deadline by) throws InterruptedException {
+        Call<String> call =
+                Call.of(consul ->
+                        consul.sessionClient()
+                                .createSession(session, datacenter.orElse(null))
+                                .getId());
+        // The client omits an empty list, and Consul would then tie the session to serfHealth.
+        return write(call.withBody(body -> body.withArrayProperty("Checks")), by);
+    }
+
+    Answer<Optional<SessionInfo>> renewSession(String id, Deadline by) throws InterruptedException {
+        return idempotent(
+                Call.of(consul -> consul.sessionClient().renewSession(datacenter.orElse(null), id)),
+                by);
+    }
+
+    /// A consistent read.
+    Answer<Optional<SessionInfo>> session(String id, Deadline by) throws InterruptedException {
+        Call<Optional<SessionInfo>> call =
+                Call.of(consul ->
+                        consul.sessionClient().getSessionInfo(id, datacenter.orElse(null)));
+        return idempotent(call.withFlag("consistent"), by);
+    }
+
+    // ---- services
+
+    /// @param tlsServerName for the service's check; the client's model has no such field
+    Answer<String> register(Registration service, @Nullable String tlsServerName, Deadline by)
+            throws InterruptedException {
+        Call<String> call =
+                Call.of(consul -> {
+                    consul.agentClient().register(service);
+                    return service.getId();
+                });
+        return write(
+                tlsServerName == null
+                        ? call
+                        : call.withBody(body ->
+                                body.withObjectProperty("Check")
+                                        .put("TLSServerName", tlsServerName)),
+                by);
+    }
+
+    Answer<String> deregister(String id, Deadline by) throws InterruptedException {
+        return write(
+                Call.of(consul -> {
+                    consul.agentClient().deregister(id);
+                    return id;
+                }),
+                by);
+    }
+
+    // ---- repetition
+
+    private <T> Answer<T> idempotent(Call<T> call, Deadline by) throws InterruptedException {
+        return repeated(call, true, by);
+    }
+
+    private <T> Answer<T> write(Call<T> call, Deadline by) throws InterruptedException {
+        return repeated(call, false, by);
+    }
+
+    private <T> Answer<T> repeated(Call<T> call, boolean idempotent, Deadline by)
+            throws InterruptedException {
+        String problem = "";
+        while (true) {
+            Answer<T> answer = transport.send(call, idempotent ? share(by) : by);
+            boolean again =
+                    switch (answer) {
+                        case Answer.Silent(_, boolean sent) -> idempotent || !sent;
+                        case Answer.Answered<T> answered ->
+                                idempotent
+                                        ? answered.status() >= 500
+                                        : answered.isTooEarly() && !answered.resent();
+                    };
+            if (!again || transport.isClosed() || by.remaining().compareTo(PAUSE) <= 0) {
+                return explained(answer, problem);
+            }
+            problem = problem(answer, problem);
+            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+        }
+    }
+
+    /// One attempt gets only a part of the time, because its connection may be dead.
+    private static Deadline share(Deadline by) {
+        Duration half = by.remaining().dividedBy(2);
+        return by.within(half.compareTo(SHARE_MIN) < 0 ? SHARE_MIN : half);
+    }
+
+    /// An earlier error says more than the timeout of the last attempt.
+    private static <T> Answer<T> explained(Answer<T> last, String problem) {
+        return last instanceof Answer.Silent(_, boolean sent) && !problem.isEmpty()
+                ? new Answer.Silent<>(problem(last, problem), sent)
+                : last;
+    }
+
+    private static <T> String problem(Answer<T> answer, String before) {
+        return switch (answer) {
+            case Answer.Silent(String said, _) ->
+                    said.equals(Transport.TOO_LATE) ? before : TlsFailures.prevailing(before, said);
+            case Answer.Answered<T> answered -> answered.problem();
+        };
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

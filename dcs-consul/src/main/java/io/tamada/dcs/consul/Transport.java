@@ -1,0 +1,203 @@
+package io.tamada.dcs.consul;
+
+import com.google.common.net.HostAndPort;
+import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.time.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import okhttp3.ConnectionPool;
+import okhttp3.HttpUrl;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.Consul;
+import org.kiwiproject.consul.ConsulException;
+import org.kiwiproject.consul.util.failover.ConsulFailoverInterceptor;
+
+/// Owns the consul-client instance, and gives its blocking calls a deadline.
+///
+/// Each call runs on a virtual thread and is cancelled when the caller stops waiting. After a
+/// timeout or a broken connection, later calls use new connections: the others may be dead too.
+final class Transport implements AutoCloseable {
+
+    static final String TOO_LATE = "no answer in time";
+
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
+
+    /// A shorter wait says nothing about the connection.
+    private static final Duration DEAD_AFTER = Duration.ofSeconds(1);
+
+    private record Route(Attempt<?> attempt, HttpUrl server) {}
+
+    private record Client(Consul consul, ConnectionPool pool) {}
+
+    private static final ScopedValue<Route> ROUTE = ScopedValue.newInstance();
+
+    private final URI address;
+    private final Consul.Builder builder;
+    private volatile @Nullable String token;
+    private Client client;
+    private volatile boolean closed;
+
+    Transport(ConsulSettings settings) {
+        this.address = settings.address();
+        this.token = settings.token();
+        this.builder =
+                Consul.builder()
+                        .withPing(false)
+                        .withProxy(Proxy.NO_PROXY)
+                        .withConnectTimeoutMillis(CONNECT_MAX.toMillis())
+                        .withReadTimeoutMillis(0)
+                        .withWriteTimeoutMillis(0)
+                        .withConsulFailoverInterceptor(new Routing());
+        PemTls tls = settings.tls();
+        if (tls != null) {
+            // The context's sockets check the host name.
+            builder.withSslContext(tls.httpsContext()).withHostnameVerifier((_, _) -> true);
+            try {
+                builder.withTrustManager(tls.trustManager());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        this.client = newClient();
+    }
+
+    private Client newClient() {
+        ConnectionPool pool = new ConnectionPool();
+        return new Client(builder.withConnectionPool(pool).build(), pool);
+    }
+
+    void use(@Nullable String changedToken) {
+        token = changedToken;
+    }
+
+    <T> Answer<T> send(Call<T> call, Deadline by) throws InterruptedException {
+        if (closed) {
+            return new Answer.Silent<>("this store is closed", false);
+        }
+        String name = "Consul at " + address;
+        HttpUrl server;
+        try {
+            server = HttpUrl.get(UrlHost.askable(address, by.remaining()).toString());
+        } catch (UnresolvedAddressException _) {
+            return new Answer.Silent<>(name + ": not a known host", false);
+        }
+        Duration patience = by.remaining();
+        if (!patience.isPositive()) {
+            return new Answer.Silent<>("no time was left", false);
+        }
+        Attempt<T> attempt = new Attempt<>(call, name);
+        Client used = client();
+        Answer<T> answer = await(used, attempt, server, patience);
+        if (answer instanceof Answer.Silent(String problem, _)) {
+            if (!problem.equals(TOO_LATE)) {
+                used.pool().evictAll();
+            } else if (patience.compareTo(DEAD_AFTER) >= 0) {
+                replace(used);
+            }
+        }
+        return answer;
+    }
+
+    private <T> Answer<T> await(Client used, Attempt<T> attempt, HttpUrl server, Duration patience)
+            throws InterruptedException {
+        FutureTask<Answer<T>> task = new FutureTask<>(() -> run(used, attempt, server));
+        Thread.ofVirtual().name("consul-call").start(task);
+        boolean answered = false;
+        try {
+            Answer<T> answer = task.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            answered = true;
+            return answer;
+        } catch (TimeoutException _) {
+            return new Answer.Silent<>(TOO_LATE, true);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("consul-client failed", e.getCause());
+        } finally {
+            if (!answered) {
+                attempt.cancel();
+            }
+        }
+    }
+
+    private <T> Answer<T> run(Client used, Attempt<T> attempt, HttpUrl server) {
+        try {
+            return ScopedValue.where(ROUTE, new Route(attempt, server))
+                    .call(() -> attempt.run(used.consul()));
+        } finally {
+            if (closed || !used.equals(client())) {
+                used.pool().evictAll();
+            }
+        }
+    }
+
+    private synchronized Client client() {
+        return client;
+    }
+
+    /// Closing the idle connections is not enough: over HTTP/2 the watch keeps the dead one busy.
+    private synchronized void replace(Client used) {
+        if (client.equals(used) && !closed) {
+            client = newClient();
+        }
+        used.pool().evictAll();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        client.consul().destroy();
+    }
+
+    /// The client accepts no other interceptor than this one, whose task is to choose the server.
+    private final class Routing extends ConsulFailoverInterceptor {
+
+        Routing() {
+            // The strategy that this sets up is never asked.
+            super(List.of(HostAndPort.fromHost(Consul.DEFAULT_HTTP_HOST)), 1);
+        }
+
+        @Override
+        public Response intercept(Chain chain) {
+            Route route = ROUTE.get();
+            HttpUrl url =
+                    chain.request()
+                            .url()
+                            .newBuilder()
+                            .scheme(route.server().scheme())
+                            .host(route.server().host())
+                            .port(route.server().port())
+                            .build();
+            try {
+                Request request = withToken(chain.request().newBuilder().url(url)).build();
+                return route.attempt().proceed(chain, request);
+            } catch (IOException e) {
+                throw new ConsulException(e);
+            }
+        }
+
+        private Request.Builder withToken(Request.Builder request) throws IOException {
+            String current = token;
+            try {
+                return current == null ? request : request.header("X-Consul-Token", current);
+            } catch (IllegalArgumentException _) {
+                // That exception quotes the token.
+                throw new IOException("consul.token has a character that HTTP does not allow");
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.tamada.dcs.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.consul.AgentDouble.Reply;
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kiwiproject.consul.model.session.ImmutableSession;
+
+/// What is added to the requests of consul-client, and what is kept from its callers.
+class ConsulAgentTest {
+
+    private static Deadline soon() {
+        return Deadline.after(Stores.TIME, Duration.ofSeconds(30));
+    }
+
+    /// Makes one attempt.
+    private static Answer<?> read(ConsulAgent agent) throws InterruptedException {
+        return agent.awaitTree("service/", 0, Duration.ofSeconds(20), soon());
+    }
+
+    @Test
+    void anEmptyListOfChecksIsSent() throws Exception {
+        try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", "{\"ID\": \"a\"}"));
+                ConsulAgent agent = server.client()) {
+            agent.createSession(ImmutableSession.builder().build(), soon());
+            assertThat(server.lastBody()).isEqualTo("{\"Checks\":[]}");
+        }
+    }
+
+    @Test
+    void aServiceCheckNamesItsTlsServer() throws Exception {
+        ConsulSettings.Service settings = new ConsulSettings.Service(List.of(), "5s", null);
+        ServiceEntry.Template template =
+                new ServiceEntry.Template("demo", "a", settings, Duration.ofSeconds(30));
+        ServiceEntry entry = new ServiceEntry("h", 5432, List.of(), "https://h/primary");
+        try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", ""));
+                ConsulAgent agent = server.client()) {
+            agent.register(template.registration(entry), "db.example", soon());
+            assertThat(server.lastBody())
+                    .containsPattern("\"Check\":\\{[^}]*\"TLSServerName\":\"db.example\"");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<html>", "[{\"Key\": 1", "[{}]", "{}"})
+    void aMalformedResponseIsNoAnswer(String body) throws Exception {
+        try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", body));
+                ConsulAgent agent = server.client()) {
+            assertThat(read(agent))
+                    .isInstanceOf(Answer.Silent.class)
+                    .asString()
+                    .contains("unreadable answer");
+        }
+    }
+
+    @Test
+    void anOversizedResponseIsNoAnswer() throws Exception {
+        String body = " ".repeat(Json.LENGTH_MAX) + "[]";
+        try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", body));
+                ConsulAgent agent = server.client()) {
+            assertThat(read(agent)).asString().contains("larger than");
+        }
+    }
+
+    @Test
+    void aRedirectToAMissingPageIsNotAnAbsentKey() throws Exception {
+        Reply redirect = new Reply("302 Found\r\nLocation: /login", "");
+        try (AgentDouble server =
+                        new AgentDouble(path ->
+                                path.equals("/login") ? new Reply("404 Not Found", "") : redirect);
+                ConsulAgent agent = server.client()) {
+            assertThat(read(agent))
+                    .isInstanceOf(Answer.Silent.class)
+                    .asString()
+                    .contains("redirected to /login");
+        }
+    }
+
+    @Test
+    void aTokenThatCannotBeSentIsNotShown() throws Exception {
+        try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", "[]"));
+                ConsulAgent agent = server.client()) {
+            agent.use("s3cret\nline");
+            assertThat(read(agent)).asString().contains("consul.token").doesNotContain("s3cret");
+        }
+    }
+}
