@@ -92,7 +92,7 @@ data:
   tamada.yml: |
     scope: demo
     restapi:
-      listen: 0.0.0.0:8008
+      listen: '*:8008'
       authentication: {username: tamada}
     kubernetes:
       labels: {application: tamada}
@@ -104,7 +104,7 @@ data:
           use_pg_rewind: true
       initdb: [data-checksums, {encoding: UTF8}]
     postgresql:
-      listen: 0.0.0.0:5432
+      listen: '*:5432'
       data_dir: /var/lib/postgresql/data/cluster
       pgpass: /tmp/pgpass
       pg_hba:
@@ -133,7 +133,13 @@ spec:
       serviceAccountName: tamada
       # To hand the lead over and to stop PostgreSQL in an orderly way.
       terminationGracePeriodSeconds: 120
-      securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 999
+        runAsGroup: 999
+        fsGroup: 999
+        # By default the kubelet makes every file group-writable at each start, which PostgreSQL refuses.
+        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -156,8 +162,9 @@ spec:
             - {name: PATRONI_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: PATRONI_KUBERNETES_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - {name: PATRONI_POSTGRESQL_CONNECT_ADDRESS, value: '$(POD_IP):5432'}
-            - {name: PATRONI_RESTAPI_CONNECT_ADDRESS, value: '$(POD_IP):8008'}
+            # An IPv6 address needs the brackets, and they are dropped from an IPv4 address.
+            - {name: PATRONI_POSTGRESQL_CONNECT_ADDRESS, value: '[$(POD_IP)]:5432'}
+            - {name: PATRONI_RESTAPI_CONNECT_ADDRESS, value: '[$(POD_IP)]:8008'}
             - {name: PATRONI_SUPERUSER_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: superuser}}}
             - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: replication}}}
             - {name: PATRONI_RESTAPI_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: rest}}}
