@@ -3,7 +3,6 @@
 module io.tamada.rest {
     requires io.tamada.dcs;
     requires java.net.http;
-    requires jdk.httpserver;
     requires transitive io.tamada.ha;
     requires static org.jspecify;
 

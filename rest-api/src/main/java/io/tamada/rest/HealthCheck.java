@@ -94,6 +94,23 @@ enum HealthCheck {
                 : BY_PATH.get(path.substring(0, path.length() - 1));
     }
 
+    /// The check that Patroni runs for a path that is not listed but contains the name of one, such
+    /// as `/healthz` or `/api/is_leader`; null when there is none. The name has to begin a word.
+    static @Nullable HealthCheck namedIn(String path) {
+        for (HealthCheck check :
+                List.of(STANDBY_LEADER, LEADER, PRIMARY, REPLICA, READ_ONLY, HEALTH)) {
+            boolean excluded =
+                    check == READ_ONLY && (path.contains("sync") || path.contains("quorum"));
+            for (String name : check.paths()) {
+                int at = name.isEmpty() || excluded ? -1 : path.indexOf(name);
+                if (at > 0) {
+                    return Character.isLetter(path.charAt(at - 1)) ? null : check;
+                }
+            }
+        }
+        return null;
+    }
+
     /// True for the checks whose answer also depends on tags in the query.
     boolean honoursTags() {
         return switch (this) {

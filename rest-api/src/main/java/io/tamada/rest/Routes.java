@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /// Which request goes where. A path's first part decides, so that `/patroni/anything` is
-/// `/patroni`; the checks for load balancers match exactly.
+/// `/patroni`; any other path may name a check for load balancers.
 final class Routes implements AutoCloseable {
 
     /// What is behind a path and a method.
@@ -397,13 +397,16 @@ final class Routes implements AutoCloseable {
 
     Match match(String method, String path) {
         String asked = isProbe(method) ? "GET" : method;
+        Map<String, Route> methods = byPath.get(firstPart(path));
         HealthCheck check = HealthCheck.of(path);
+        if (check == null && methods == null) {
+            check = HealthCheck.namedIn(path);
+        }
         if (check != null) {
             return asked.equals("GET")
                     ? new Match.Health(check)
                     : new Match.WrongMethod("GET, HEAD, OPTIONS");
         }
-        Map<String, Route> methods = byPath.get(firstPart(path));
         if (methods == null) {
             return new Match.Nothing();
         }

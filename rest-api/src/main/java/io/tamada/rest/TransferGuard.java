@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
@@ -48,8 +49,16 @@ final class TransferGuard implements AutoCloseable {
         watcher.start();
     }
 
+    /// Work on a connection.
+    interface Work {
+        /// @return whether the connection stays open
+        boolean run() throws IOException;
+    }
+
     /// Runs a body under guard, its first transfer already begun.
-    void guarded(Runnable body) {
+    ///
+    /// @return whether the connection stays open: false also when a transfer took too long
+    boolean guarded(Work body) throws IOException {
         Transfer transfer =
                 new Transfer(Thread.currentThread(), arrived.incrementAndGet(), underWay);
         running.add(transfer);
@@ -62,7 +71,7 @@ final class TransferGuard implements AutoCloseable {
             if (underWay.get() > AT_ONCE_MAX) {
                 makeRoom();
             }
-            body.run();
+            return body.run() && transfer.end();
         } finally {
             transfer.end();
             CURRENT.remove();

@@ -29,13 +29,13 @@ class ConnectionLimitTest {
                     "PATCH /config",
                     "POST /restart");
 
-    /// In a process of its own: the limit is read when the first server of a process starts.
+    /// In a process of its own: the limit is a system property.
     @Test
     void connectionsThatAreOverAreForgotten() throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Djdk.httpserver.maxConnections=" + MOST,
+                                "-D" + HttpTransport.CONNECTIONS_PROPERTY + "=" + MOST,
                                 "-cp",
                                 String.join(
                                         File.pathSeparator,
@@ -62,6 +62,7 @@ class ConnectionLimitTest {
             }
             breakOff(server, "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(20));
             expectAnswer(server, "answers that nobody reads");
+            sayNothing(server);
             readNoEvents(server, node);
             expectAnswer(server, "events that nobody reads");
         }
@@ -84,6 +85,19 @@ class ConnectionLimitTest {
                 socket.shutdownOutput();
                 int _ = socket.getInputStream().read();
             }
+        }
+    }
+
+    /// The connection that has been idle for longest makes room.
+    private static void sayNothing(RestServer server) throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        for (int i = 0; i < MOST; i++) {
+            idle.add(RawHttp.connect(server.address()));
+        }
+        assertThat(RawHttp.get(server.address(), "/primary").status()).isEqualTo(200);
+        assertThat(idle.getFirst().getInputStream().read()).isEqualTo(-1);
+        for (Socket socket : idle) {
+            socket.close();
         }
     }
 

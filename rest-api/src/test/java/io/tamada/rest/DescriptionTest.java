@@ -36,7 +36,17 @@ class DescriptionTest {
             Every guarded request takes `async=true`: it is then answered with 202 as soon as it has begun, and `Location` names the
             `/operations/{id}` that tells what came of it. Who has sent a hundred wrong passwords gets 429 until a moment later.
 
-            A path that isn't listed answers 404, a method that a path doesn't know 405, a body that is too long 413.
+            Any other path in which a word begins with `standby-leader`, `leader`, `primary`, `master`, `read-write`, `replica`,
+            `read-only` or `health` runs that health check, as in Patroni: `/healthz` is `/health`. The rest answer 404, a method that
+            a path doesn't know 405, a body that is too long 413. Lines of a request may end with CRLF or a bare LF.
+
+            | Limit | Value |
+            |---|---|
+            | Request line and headers | 16 kB, 100 headers |
+            | Body | 1 MB |
+            | Time to send a request, or to read an answer | 10 s |
+            | Time that a connection may be idle | 30 s |
+            | Connections | 4096, fewer with a low limit on open files; the longest idle one is closed for a new one |
 
             This file is printed from the routes by `DescriptionTest`; a member serves the same as `/openapi.json`.
             """;

@@ -1,0 +1,121 @@
+package io.tamada.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The forms in which clients send a request.
+class HttpConnectionTest {
+
+    private static final String LAST = "GET /replica HTTP/1.0\r\n\r\n";
+
+    private final FakeNode node = new FakeNode();
+    private final RestServer server =
+            RestServer.start(RestSettings.on(new HostPort("127.0.0.1", 0)), node, () -> {});
+
+    HttpConnectionTest() throws IOException {}
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    private String talk(String bytes) throws IOException {
+        return RawHttp.talk(server.address(), bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET /primary HTTP/1.0\n\n",
+                "GET /primary HTTP/1.1\nHost: x\r\nConnection: close\n\n",
+                "\r\nGET  /primary  HTTP/1.0 \r\n\r\n",
+                "GET http://x/primary HTTP/1.0\r\n\r\n",
+                "GET //primary HTTP/1.0\r\n\r\n"
+            })
+    void looseRequestsAreAnswered(String request) throws IOException {
+        assertThat(talk(request)).startsWith("HTTP/1.1 200 OK\r\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /primary, HTTP/1.1 200", "POST /restart, ''"})
+    void theEndOfTheInputCompletesOnlyARequestThatChangesNothing(String request, String answer)
+            throws IOException {
+        try (Socket socket = RawHttp.connect(server.address())) {
+            send(socket, request + " HTTP/1.0\n");
+            socket.shutdownOutput();
+            assertThat(read(socket, 12)).isEqualTo(answer);
+        }
+        assertThat(node.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/healthz, 200",
+        "/health/live, 200",
+        "/api/is_leader, 200",
+        "/standby-leader/x, 503",
+        "/replicas, 503",
+        "/read-only-sync/x, 404"
+    })
+    void aPathThatNamesAHealthCheckRunsIt(String path, int status) throws IOException {
+        assertThat(RawHttp.get(server.address(), path).status()).isEqualTo(status);
+    }
+
+    @Test
+    void aBodyMayComeInChunks() throws IOException {
+        assertThat(
+                        talk(
+                                "PUT /config HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
+                                        + "5;x=y\r\n{\"a\":\r\n3\n17}\n0\r\nTrailer: z\r\n\r\n"
+                                        + LAST))
+                .containsSubsequence("HTTP/1.1 200", "{\"a\": 17}", "HTTP/1.1 503");
+    }
+
+    @Test
+    void aBodyThatNobodyReadsIsNeverTakenForARequest() throws IOException {
+        assertThat(
+                        talk(
+                                "POST /nothing HTTP/1.1\r\nContent-Length: "
+                                        + LAST.length()
+                                        + "\r\n\r\n"
+                                        + LAST))
+                .startsWith("HTTP/1.1 404")
+                .contains("Connection: close")
+                .doesNotContain("HTTP/1.1 503");
+    }
+
+    @Test
+    void anOldClientMayKeepItsConnection() throws IOException {
+        assertThat(talk("HEAD / HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n" + LAST))
+                .containsSubsequence("HTTP/1.1 200", "Connection: keep-alive", "HTTP/1.1 503");
+    }
+
+    @Test
+    void aClientThatWaitsIsAskedForItsBody() throws IOException {
+        String proceed = "HTTP/1.1 100 Continue\r\n\r\n";
+        try (Socket socket = RawHttp.connect(server.address())) {
+            send(
+                    socket,
+                    "PUT /config HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 7\r\n\r\n");
+            assertThat(read(socket, proceed.length())).isEqualTo(proceed);
+            send(socket, "{\"a\":1}");
+            assertThat(read(socket, 12)).isEqualTo("HTTP/1.1 200");
+        }
+    }
+
+    private static void send(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String read(Socket socket, int bytes) throws IOException {
+        return new String(socket.getInputStream().readNBytes(bytes), StandardCharsets.US_ASCII);
+    }
+}
