@@ -64,6 +64,12 @@ public final class RestServer implements AutoCloseable {
     /// @param by who may do what there
     private HttpTransport listen(RestSettings with, @Nullable ServerTls through, Authorization by)
             throws IOException {
+        RestSettings.Tls secure = with.tls();
+        if (secure != null && CipherSuites.excludeTls12(secure.ciphers())) {
+            LOG.log(
+                    Level.WARNING,
+                    "restapi.ciphers permits no TLS 1.2 cipher suite that Java supports; clients need TLS 1.3");
+        }
         try {
             return new HttpTransport(
                     with,

@@ -81,7 +81,7 @@ public record RestSettings(
 
     /// @param keyfile null when the key is in the certificate's file
     /// @param keyfilePassword null for a key that isn't encrypted
-    /// @param cafile who signs clients' certificates
+    /// @param cafile who signs clients' certificates; null to trust none
     /// @param ciphers Java's names of cipher suites; empty for the platform's choice
     public record Tls(
             Path certfile,
@@ -144,9 +144,7 @@ public record RestSettings(
         Tls tls = tls(section);
         return new RestSettings(
                 address,
-                connect == null
-                        ? address
-                        : HostPort.parse("restapi.connect_address", connect.toString()),
+                connect == null ? address : connectAddress(connect.toString(), tls != null),
                 Credentials.of(SECTION, section),
                 tls,
                 texts(section, "allowlist", "a list of host names, addresses and networks"),
@@ -157,6 +155,13 @@ public record RestSettings(
                 (int) number(section, "request_queue_size", BACKLOG_DEFAULT, 0, BACKLOG_MAX),
                 Limits.DEFAULT,
                 origins(section));
+    }
+
+    /// Without a port it is that of the URL's scheme.
+    private static HostPort connectAddress(String text, boolean tls) {
+        boolean hostOnly = text.matches("[^:\\s]+|\\[.*]");
+        return HostPort.parse(
+                "restapi.connect_address", hostOnly ? text + (tls ? ":443" : ":80") : text);
     }
 
     private static boolean authenticateReads(ConfigDocument section, @Nullable Tls tls) {
@@ -175,27 +180,14 @@ public record RestSettings(
         Path certfile = path(section, "certfile");
         VerifyClient verify = verifyClient(section);
         if (certfile == null) {
-            if (verify != VerifyClient.NONE) {
-                throw new IllegalArgumentException(
-                        "restapi.verify_client: "
-                                + section.at("verify_client")
-                                + " needs restapi.certfile, since certificates are shown over TLS only");
-            }
             return null;
-        }
-        Path cafile = path(section, "cafile");
-        if (cafile == null && verify != VerifyClient.NONE) {
-            throw new IllegalArgumentException(
-                    "restapi.verify_client: "
-                            + section.at("verify_client")
-                            + " needs restapi.cafile, the file of those who sign the clients' certificates");
         }
         Object password = section.at("keyfile_password");
         return new Tls(
                 certfile,
                 path(section, "keyfile"),
                 password == null ? null : password.toString(),
-                cafile,
+                path(section, "cafile"),
                 verify,
                 ciphers(section));
     }
@@ -205,12 +197,12 @@ public record RestSettings(
         if (raw == null) {
             return List.of();
         }
-        List<String> suites = CipherSuites.named(raw.toString());
+        List<String> suites = CipherSuites.selected(raw.toString());
         if (suites.isEmpty()) {
             throw wrong(
                     "ciphers",
                     raw,
-                    "a list of cipher suites that Java has, for example ECDHE-RSA-AES256-GCM-SHA384:ECDHE-RSA-AES128-GCM-SHA256");
+                    "a list of cipher suites as OpenSSL reads it, for example HIGH:!aNULL");
         }
         return suites;
     }

@@ -66,11 +66,9 @@ class RestSettingsTest {
                 "{} | restapi.listen: is missing",
                 "{\"listen\": \"8008\"} | restapi.listen: '8008' is not of the form host:port",
                 "{\"listen\": \"x:99999\"} | restapi.listen: 'x:99999' is not",
-                "{\"listen\": \"x:1\", \"connect_address\": \"y\"} | restapi.connect_address: 'y' is not",
+                "{\"listen\": \"x:1\", \"connect_address\": \"y:z\"} | restapi.connect_address: 'y:z' is not",
                 "{\"listen\": \"x:1\", \"verify_client\": \"maybe\"} | restapi.verify_client: 'maybe' is not none, optional or required",
-                "{\"listen\": \"x:1\", \"verify_client\": \"required\"} | restapi.verify_client: required needs restapi.certfile",
-                "{\"listen\": \"x:1\", \"certfile\": \"c\", \"verify_client\": \"required\"} | restapi.verify_client: required needs restapi.cafile",
-                "{\"listen\": \"x:1\", \"certfile\": \"c\", \"ciphers\": \"HIGH:!aNULL\"} | restapi.ciphers: 'HIGH:!aNULL' is not a list of cipher suites",
+                "{\"listen\": \"x:1\", \"certfile\": \"c\", \"ciphers\": \"strong\"} | restapi.ciphers: 'strong' is not a list of cipher suites",
                 "{\"listen\": \"x:1\", \"server_tokens\": \"all\"} | restapi.server_tokens: 'all' is not",
                 "{\"listen\": \"x:1\", \"allowlist\": 5} | restapi.allowlist: '5' is not a list",
                 "{\"listen\": \"x:1\", \"request_queue_size\": 5000} | restapi.request_queue_size: '5000' is not a number from 0 to 4096",
@@ -122,5 +120,11 @@ class RestSettingsTest {
         assertThat(networks.contains(InetAddress.getByName("fd12::1"))).isTrue();
         assertThat(networks.contains(InetAddress.getByName("fe80::1"))).isFalse();
         assertThat(networks.problems()).hasSize(2);
+    }
+
+    @Test
+    void aConnectAddressWithoutAPortHasThatOfItsScheme() {
+        assertThat(of("{\"listen\": \"x:1\", \"connect_address\": \"y\"}").apiUrl())
+                .isEqualTo("http://y:80/patroni");
     }
 }

@@ -203,6 +203,26 @@ class TlsTest {
         }
     }
 
+    @Test
+    void withoutCafileNoClientCertificateIsTrusted() throws Exception {
+        Map<String, Object> section = new HashMap<>();
+        section.put("listen", "127.0.0.1:0");
+        section.put("certfile", serverFile.toString());
+        section.put("verify_client", "optional");
+        try (RestServer server =
+                RestServer.start(RestSettings.of(ConfigDocument.of(section)), node, () -> {})) {
+            assertThat(send(server, context(clientFile), "GET /primary"))
+                    .startsWith("HTTP/1.1 200");
+            assertThat(send(server, context(clientFile), "POST /reload"))
+                    .startsWith("HTTP/1.1 403");
+
+            section.put("verify_client", "required");
+            server.reload(RestSettings.of(ConfigDocument.of(section)));
+            assertThatThrownBy(() -> send(server, context(clientFile), "GET /primary"))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
     private static String cipher(RestServer server, String protocol) throws IOException {
         try (SSLSocket socket = connect(server, context(null))) {
             socket.setEnabledProtocols(new String[] {protocol});
