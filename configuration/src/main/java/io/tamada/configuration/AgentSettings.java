@@ -21,7 +21,7 @@ final class AgentSettings {
     static final ValueType MAPPING = new ValueType.Mapping();
     static final ValueType ANYTHING = new ValueType.Anything();
     static final ValueType LEVEL =
-            choice("debug", "info", "warn", "warning", "error", "fatal", "critical");
+            choice("notset", "debug", "info", "warn", "warning", "error", "fatal", "critical");
 
     private static final ValueType INITDB_OPTIONS =
             new ValueType.Options(
@@ -105,7 +105,10 @@ final class AgentSettings {
                                 "Lines of text, or one JSON object per line.")
                         .or("plain")
                         .env("LOG_TYPE"),
-                local("log.level", LEVEL, "The lowest level that is written.")
+                local(
+                                "log.level",
+                                LEVEL,
+                                "The lowest level that is written; Python's numbers for the levels work, too.")
                         .or("INFO")
                         .env("LOG_LEVEL"),
                 local(
@@ -126,8 +129,8 @@ final class AgentSettings {
                         .env("LOG_STATIC_FIELDS"),
                 local(
                                 "log.max_queue_size",
-                                number(1, 1_000_000),
-                                "Lines that may wait to be written; more are dropped and counted.")
+                                number(0, Integer.MAX_VALUE),
+                                "Lines that may wait to be written, at most 1000000, which 0 also means; more are dropped and counted.")
                         .or("1000")
                         .env("LOG_MAX_QUEUE_SIZE"),
                 local(
@@ -138,13 +141,19 @@ final class AgentSettings {
                         .env("LOG_DIR"),
                 local("log.mode", number(0, 511), "Permissions of log files, in octal.")
                         .env("LOG_MODE"),
-                local("log.file_num", number(0, 10_000), "How many rotated files are kept.")
+                local(
+                                "log.file_num",
+                                number(0, Integer.MAX_VALUE),
+                                "How many rotated files are kept.")
                         .or("4")
                         .env("LOG_FILE_NUM"),
                 local("log.file_size", bytes(0), "Size at which the file is rotated.")
                         .or("25000000")
                         .env("LOG_FILE_SIZE"),
-                local("log.loggers", MAPPING, "Level of single loggers, by name.")
+                local(
+                                "log.loggers",
+                                MAPPING,
+                                "Level of single loggers, by Java package or by the name of Patroni's module, such as `patroni.postgresql`.")
                         .env("LOG_LOGGERS"),
                 local(
                                 "log.deduplicate_heartbeat_logs",
@@ -185,15 +194,14 @@ final class AgentSettings {
     }
 
     private static List<Setting> restApi() {
-        ValueType address = new ValueType.Address(true);
         return List.of(
-                local("restapi.listen", address, "Where the REST API listens.")
+                local("restapi.listen", new ValueType.Address(true), "Where the REST API listens.")
                         .with(Need.REQUIRED)
                         .env("RESTAPI_LISTEN"),
                 local(
                                 "restapi.connect_address",
-                                address,
-                                "Where others reach the REST API; standard: listen.")
+                                new ValueType.Address(false),
+                                "Where others reach the REST API; standard: listen. Without a port: 80, or 443 with certfile.")
                         .with(Need.EXPECTED)
                         .env("RESTAPI_CONNECT_ADDRESS"),
                 local(
@@ -218,7 +226,7 @@ final class AgentSettings {
                 local(
                                 "restapi.ciphers",
                                 TEXT,
-                                "Permitted cipher suites by OpenSSL's or Java's names, with colons between them; groups such as `HIGH` are not understood.")
+                                "Permitted cipher suites as an OpenSSL cipher list, for example `HIGH:!aNULL`; Java's names work, too.")
                         .env("RESTAPI_CIPHERS"),
                 local(
                                 "restapi.verify_client",

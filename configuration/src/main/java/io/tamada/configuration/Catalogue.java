@@ -105,25 +105,26 @@ public final class Catalogue {
         return Optional.ofNullable(here.setting);
     }
 
-    /// The dynamic configuration without those values of its section `postgresql` that don't fit:
-    /// anybody may have written them, and one of them must not cost the others. What stands beside
-    /// that section has a reader that does the same.
-    ///
-    /// @param problems gets a sentence about each
-    ConfigDocument usable(ConfigDocument dynamic, List<String> problems) {
-        ConfigDocument result = dynamic;
-        for (Setting setting : settings) {
-            List<String> path = setting.path();
-            Object value = dynamic.at(path.toArray(String[]::new));
-            if (setting.layer() != Layer.LOCAL
-                    && path.getFirst().equals("postgresql")
-                    && value != null
-                    && !setting.type().accepts(value)) {
-                problems.add(setting.name() + ": " + refusal(setting, path, value));
-                result = result.patched(OldLayout.tree(path, null));
-            }
-        }
-        return result;
+    /// The section of the store to use: the first by name of those that are given; null for none.
+    @Nullable String storeOf(ConfigDocument local) {
+        return sections.stream()
+                .sorted()
+                .filter(section -> {
+                    Object given = local.at(section);
+                    return given instanceof Map || (given != null && !Reading.isEmpty(given));
+                })
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Whether a path of the local file leads into the first dynamic configuration.
+    static boolean isDynamic(List<String> path) {
+        return path.size() >= 2 && path.subList(0, 2).equals(FIRST_DYNAMIC);
+    }
+
+    /// A path of the local file from the root of its layer: without `bootstrap.dcs`.
+    static List<String> inLayer(List<String> path) {
+        return isDynamic(path) ? path.subList(2, path.size()) : path;
     }
 
     /// What is to be said of a value that a setting doesn't accept.

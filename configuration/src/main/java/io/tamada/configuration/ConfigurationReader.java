@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.ha.dcs.DcsProviders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ public final class ConfigurationReader {
     private final DcsProviders providers;
     private final Catalogue catalogue;
     private final LocalSources sources;
+    private final @Nullable Path absentFile;
 
     /// @param file a file or a directory; null for the environment alone
     public ConfigurationReader(
@@ -20,19 +22,38 @@ public final class ConfigurationReader {
         this.providers = providers;
         this.catalogue = LocalConfiguration.catalogueFor(providers);
         this.sources = new LocalSources(file, new Environment(environment, catalogue));
+        this.absentFile = file != null && Files.notExists(file) ? file : null;
     }
 
     /// Reads everything anew. Whatever is wrong is among the findings; nothing is thrown for it.
+    ///
+    /// As in Patroni, a complete configuration in the environment replaces a file that has never
+    /// existed.
     public LocalConfiguration read() {
-        Findings findings = new Findings();
-        PlacedDocument local = sources.read(findings);
-        return new LocalConfiguration(local, catalogue, providers, findings);
+        if (absentFile != null && Files.notExists(absentFile)) {
+            Findings findings = new Findings();
+            findings.invalid(
+                    Place.of(absentFile.toString()),
+                    "",
+                    "there is no such file or directory; only the environment is used");
+            LocalConfiguration alone = read(sources.withoutFile(), findings);
+            if (!alone.isRefused()) {
+                return alone;
+            }
+        }
+        return read(sources, new Findings());
     }
 
-    /// What is given, not held against the catalogue: for tools, which look at some of it only.
+    private LocalConfiguration read(LocalSources from, Findings findings) {
+        return new LocalConfiguration(from.read(findings), catalogue, providers, findings);
+    }
+
+    /// What is given, not validated: for tools, which look at some of it only. Values mean what
+    /// they mean to the agent.
     public GivenSettings given() {
         Findings findings = new Findings();
-        PlacedDocument given = sources.given(findings);
+        PlacedDocument given =
+                Interpreter.local(catalogue, sources.given(findings), new Findings());
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 

@@ -29,8 +29,41 @@ public final class ConfigurationReference {
             `keep_data`, for bootstrap `keep_existing_recovery_conf` and `recovery_conf`; every other key is handed to the
             command as `--key=value`. Tags, parameters of PostgreSQL and headers take any key, too.
 
+            ## Errors and warnings
+
+            The agent starts with whatever Patroni starts with, unless that is unsafe.
+
+            | Input | Start and reload | `--validate-config` |
+            |---|---|---|
+            | An unknown or misplaced key | Warning | Warning |
+            | A key that resembles a known one; an empty value; the section of an unused store | Warning; it is ignored | Error |
+            | A wrong value in `log`, `journal`, `tags`, `watchdog`, `citus` or `bootstrap`, for a flag, or for a setting that only tunes behavior | Warning that names the value used instead | Error |
+            | A variable that cannot be converted, unless it restricts access to the REST API | Warning; the file's value is used | Error |
+            | A file that does not exist, when the environment holds a complete configuration | Warning | Error |
+            | A missing required setting; a wrong address, path, credential or store setting; a password left as `#FIXME` | Error | Error |
+
+            ## Syntax and limits
+
+            Files are UTF-8 in any locale. Scalars are read as PyYAML reads them: `on`, `off`, `yes` and `no` are booleans,
+            `0640` is octal, `1:30` is 90, and `4711e23` is text. Quote a password that looks like a number or a boolean.
+            In an address the port follows the last colon: `::1:5432` is `[::1]:5432`.
+
+            | Limit | Value |
+            |---|---|
+            | Size of a file, and text of all files together | %d bytes |
+            | Values in all files together; an alias counts like what it stands for | %d |
+            | Nesting | %d levels |
+            | Length of a line | %d characters |
+            | Files in a directory | %d |
+
             This file is printed by `tamada --describe-settings`, which also knows the stores that you add.
-            """;
+            """
+                    .formatted(
+                            InputLimits.BYTES_MAX,
+                            InputLimits.VALUES_MAX,
+                            InputLimits.DEPTH_MAX,
+                            InputLimits.LINE_MAX,
+                            InputLimits.FILES_MAX);
 
     private static final Map<String, String> TITLES = titles();
 

@@ -1,5 +1,7 @@
 package io.tamada.configuration;
 
+import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Setting.Need;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
@@ -22,10 +24,12 @@ final class CrossChecks {
 
     private static final Pattern SYNCHRONOUS = Pattern.compile("[ -~&&[^,]]{1,63}");
 
+    private final Catalogue catalogue;
     private final PlacedDocument local;
     private final Findings findings;
 
-    CrossChecks(PlacedDocument local, Findings findings) {
+    CrossChecks(Catalogue catalogue, PlacedDocument local, Findings findings) {
+        this.catalogue = catalogue;
         this.local = local;
         this.findings = findings;
     }
@@ -39,6 +43,7 @@ final class CrossChecks {
         pair("tags", "nofailover", "failover_priority");
         pair("tags", "nosync", "sync_priority");
         pairOfBoth("restapi", "authentication", "username", "password");
+        clientCertificates();
         standbyCluster();
         citus();
         firstDynamic();
@@ -56,10 +61,19 @@ final class CrossChecks {
         } else if (value instanceof List<?> list) {
             list.forEach(item -> unfilled(item, path));
         } else if (value instanceof String text && text.startsWith(UNFILLED)) {
-            findings.refuse(
-                    local.placeOf(path),
-                    String.join(".", path),
-                    "still to be filled in: " + UNFILLED);
+            // Everybody knows this password, and the cluster's name and data must be chosen.
+            boolean unsafe =
+                    catalogue.isSecret(path)
+                            || catalogue
+                                    .local(path)
+                                    .filter(s -> s.need() == Need.REQUIRED)
+                                    .isPresent();
+            findings.add(
+                    new Finding(
+                            unsafe ? Severity.REFUSED : Severity.INVALID,
+                            local.placeOf(path),
+                            String.join(".", path),
+                            "still to be filled in: " + UNFILLED));
         }
     }
 
@@ -132,6 +146,24 @@ final class CrossChecks {
         }
     }
 
+    private void clientCertificates() {
+        String mode = text("restapi", "verify_client");
+        if (mode == null || mode.equalsIgnoreCase("none")) {
+            return;
+        }
+        String problem = null;
+        if (text("restapi", "certfile") == null) {
+            problem = "has no effect without restapi.certfile; no client certificate is checked";
+        } else if (text("restapi", "cafile") == null) {
+            problem =
+                    "no client certificate is trusted, so every request that needs one is refused;"
+                            + " set restapi.cafile";
+        }
+        if (problem != null) {
+            findings.invalid(place("restapi", "verify_client"), "restapi.verify_client", problem);
+        }
+    }
+
     /// Without any of these the cluster would be one of its own, and nobody be told.
     private void standbyCluster() {
         ConfigDocument standby = local.document().section("bootstrap", "dcs", "standby_cluster");
@@ -187,7 +219,7 @@ final class CrossChecks {
 
     private @Nullable String text(String... path) {
         Object value = local.document().at(path);
-        return value == null || value instanceof Map || value instanceof List
+        return value == null || value instanceof Map || value instanceof List || value.equals("")
                 ? null
                 : value.toString();
     }

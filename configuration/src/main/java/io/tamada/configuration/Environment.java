@@ -36,6 +36,14 @@ public final class Environment {
                     "LOG_DATEFMT", "LOG_DATEFORMAT",
                     "POSTGRESQL_BIN_IS_READY", "POSTGRESQL_BIN_PG_ISREADY");
 
+    private static final Set<String> RESTRICTING =
+            Set.of(
+                    "restapi.allowlist",
+                    "restapi.allowlist_include_members",
+                    "restapi.authenticate_reads");
+
+    private static final String IGNORED = "; the variable is ignored";
+
     private final Map<String, String> variables;
     private final Catalogue catalogue;
     private final Map<String, Setting> known = new TreeMap<>();
@@ -83,7 +91,7 @@ public final class Environment {
                         unknown(prefix, name, findings);
                         return;
                     }
-                    Object value = value(variable, setting.type(), text, findings);
+                    Object value = usable(variable, setting, text, findings);
                     if (value != null) {
                         put(root, setting.path(), value);
                         Place place = Place.variable(variable);
@@ -131,6 +139,35 @@ public final class Environment {
                                     "",
                                     "unknown, ignored; did you mean " + prefix + nearest + "?"));
         }
+    }
+
+    /// Patroni ignores a variable that it cannot convert, so the file's value stays in force. That
+    /// would be unsafe for one that restricts access.
+    private @Nullable Object usable(
+            String variable, Setting setting, String text, Findings findings) {
+        if (RESTRICTING.contains(setting.name())) {
+            return value(variable, setting.type(), text, findings);
+        }
+        Findings problems = new Findings();
+        Object value = value(variable, setting.type(), text, problems);
+        for (Finding each : problems.all()) {
+            if (each.severity() == Finding.Severity.REFUSED) {
+                findings.invalid(each.place(), each.path(), each.text() + IGNORED);
+            } else {
+                findings.add(each);
+            }
+        }
+        boolean converted =
+                setting.type() instanceof ValueType.Flag
+                        || setting.type() instanceof ValueType.Amount;
+        if (converted && value instanceof String && !setting.type().accepts(value)) {
+            findings.invalid(
+                    Place.variable(variable),
+                    setting.name(),
+                    catalogue.refusal(setting, setting.path(), value) + IGNORED);
+            return null;
+        }
+        return value;
     }
 
     private static @Nullable Object value(

@@ -2,7 +2,9 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.Finding.Severity;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /// Collects what was found, so that one run tells everything. Not for use by several threads.
 public final class Findings {
@@ -11,6 +13,9 @@ public final class Findings {
     private static final int MOST = 500;
 
     private final List<Finding> all = new ArrayList<>();
+
+    /// The severities of the findings that were kept beyond the limit.
+    private final Set<Severity> severities = EnumSet.noneOf(Severity.class);
 
     void refuse(Place place, String path, String text) {
         add(new Finding(Severity.REFUSED, place, path, text));
@@ -25,7 +30,8 @@ public final class Findings {
     }
 
     void add(Finding finding) {
-        if (all.size() < MOST && !all.contains(finding)) {
+        // Beyond the limit one of each severity is kept: it may decide whether the agent starts.
+        if (all.size() < MOST ? !all.contains(finding) : severities.add(finding.severity())) {
             all.add(finding);
         }
     }

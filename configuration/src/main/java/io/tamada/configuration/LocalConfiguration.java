@@ -26,11 +26,11 @@ public final class LocalConfiguration {
     private final List<Finding> findings;
 
     LocalConfiguration(
-            PlacedDocument placed, Catalogue catalogue, DcsProviders providers, Findings findings) {
-        this.placed = placed;
+            PlacedDocument given, Catalogue catalogue, DcsProviders providers, Findings findings) {
         this.catalogue = catalogue;
         this.stores = providers.sections();
         boolean readable = !findings.refused();
+        this.placed = readable ? Interpreter.local(catalogue, given, findings) : given;
         if (readable) {
             new Validator(catalogue, placed, findings).check();
             checkStore(providers, findings);
@@ -125,6 +125,7 @@ public final class LocalConfiguration {
         return findings.stream().anyMatch(f -> f.severity() == Finding.Severity.REFUSED);
     }
 
+    /// The settings in force: a value that is tolerated but not valid is replaced by its meaning.
     public ConfigDocument document() {
         return placed.document();
     }
@@ -176,9 +177,9 @@ public final class LocalConfiguration {
         return new Tags(tags);
     }
 
-    /// Whether this member may make a new cluster.
+    /// Whether this member may make a new cluster. A Citus member always may, as in Patroni.
     public boolean mayInitialize() {
-        return document().at("bootstrap") instanceof Map<?, ?>;
+        return document().at("bootstrap") instanceof Map<?, ?> || citusGroup() != null;
     }
 
     /// What a new cluster's dynamic configuration begins with.
@@ -190,11 +191,11 @@ public final class LocalConfiguration {
                 : first;
     }
 
-    /// A dynamic configuration without what nobody could use in its section `postgresql`.
+    /// A dynamic configuration with the values of its section `postgresql` as they are in force.
     ///
-    /// @param problems gets a sentence about each value that was left out
+    /// @param problems gets a sentence about each value that is not used as written
     public ConfigDocument usable(ConfigDocument dynamic, List<String> problems) {
-        return catalogue.usable(dynamic, problems);
+        return Interpreter.dynamic(catalogue, dynamic, problems);
     }
 
     /// `username:password` for the REST API from a section with `authentication` or the old `auth`;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// be read again and again.
 final class LocalSources {
 
-    private static final long FILE_BYTES_MAX = 4_000_000;
-
     private final @Nullable Path file;
     private final Environment environment;
 
@@ -27,6 +25,11 @@ final class LocalSources {
     LocalSources(@Nullable Path file, Environment environment) {
         this.file = file;
         this.environment = environment;
+    }
+
+    /// The environment alone.
+    LocalSources withoutFile() {
+        return new LocalSources(null, environment);
     }
 
     /// Reads everything anew, the environment laid over the files; nothing at all is refused.
@@ -82,8 +85,9 @@ final class LocalSources {
                     "there is no such file or directory; give the path of the configuration");
             return PlacedDocument.empty(place);
         }
+        InputLimits limits = new InputLimits();
         if (!Files.isDirectory(path)) {
-            return file(path, findings);
+            return file(path, findings, limits);
         }
         PlacedDocument all = PlacedDocument.empty(place);
         try (Stream<Path> entries = Files.list(path)) {
@@ -91,10 +95,21 @@ final class LocalSources {
                     entries.filter(Files::isRegularFile)
                             .filter(f ->
                                     f.toString().endsWith(".yml") || f.toString().endsWith(".yaml"))
+                            .limit(InputLimits.FILES_MAX + 1)
                             .sorted(java.util.Comparator.comparing(f -> f.getFileName().toString()))
                             .toList();
+            if (sorted.size() > InputLimits.FILES_MAX) {
+                findings.refuse(
+                        place,
+                        "",
+                        "too many files; the limit is " + InputLimits.FILES_MAX + " files");
+                return all;
+            }
             for (Path each : sorted) {
-                PlacedDocument next = file(each, findings);
+                if (limits.isExceeded()) {
+                    break;
+                }
+                PlacedDocument next = file(each, findings, limits);
                 all = next.document().root().isEmpty() ? all : all.patched(next);
             }
         } catch (IOException e) {
@@ -103,7 +118,7 @@ final class LocalSources {
         return all;
     }
 
-    private static PlacedDocument file(Path file, Findings findings) {
+    private static PlacedDocument file(Path file, Findings findings, InputLimits limits) {
         String source = file.toString();
         Place place = Place.of(source);
         try {
@@ -111,11 +126,11 @@ final class LocalSources {
             // limit.
             byte[] bytes;
             try (var in = Files.newInputStream(file)) {
-                bytes = in.readNBytes((int) FILE_BYTES_MAX + 1);
+                bytes = in.readNBytes(InputLimits.BYTES_MAX + 1);
             }
-            if (bytes.length > FILE_BYTES_MAX) {
+            if (bytes.length > InputLimits.BYTES_MAX) {
                 findings.refuse(
-                        place, "", "larger than " + FILE_BYTES_MAX + " bytes: not a configuration");
+                        place, "", "too large; the limit is " + InputLimits.BYTES_MAX + " bytes");
                 return PlacedDocument.empty(place);
             }
             String text =
@@ -124,7 +139,7 @@ final class LocalSources {
                             .onMalformedInput(CodingErrorAction.REPORT)
                             .decode(ByteBuffer.wrap(bytes))
                             .toString();
-            return YamlReader.mapping(source, text, findings);
+            return YamlReader.mapping(source, text, findings, limits);
         } catch (CharacterCodingException e) {
             findings.refuse(place, "", "not UTF-8 text; save it in that encoding");
         } catch (IOException e) {

@@ -13,6 +13,7 @@ final class NearestName {
     /// two changes, fewer in short names.
     static Optional<String> of(String written, Collection<String> known) {
         return known.stream()
+                .filter(name -> Math.abs(written.length() - name.length()) <= 2)
                 .filter(name -> distance(written, name) <= tolerance(written, name))
                 .min(
                         Comparator.comparingInt((String name) -> distance(written, name))

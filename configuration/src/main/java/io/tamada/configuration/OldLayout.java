@@ -18,11 +18,15 @@ final class OldLayout {
 
     private record Move(List<String> from, List<String> to) {}
 
+    private static final Move SUPERUSER =
+            move("postgresql.superuser", "postgresql.authentication.superuser");
+    private static final Move REWIND_USER =
+            move("postgresql.pg_rewind", "postgresql.authentication.rewind");
     private static final List<Move> MOVES =
             List.of(
-                    move("postgresql.superuser", "postgresql.authentication.superuser"),
+                    SUPERUSER,
                     move("postgresql.replication", "postgresql.authentication.replication"),
-                    move("postgresql.pg_rewind", "postgresql.authentication.rewind"),
+                    REWIND_USER,
                     move("postgresql.name", "name"));
 
     private static Move move(String from, String to) {
@@ -41,9 +45,19 @@ final class OldLayout {
                 result = freed(result, outer, inner);
             }
         }
-        boolean rewinds = at(given, MOVES.get(2).from()) != null;
+        boolean rewinds =
+                at(given, REWIND_USER.from()) != null
+                        && at(given, List.of("postgresql", "authentication")) == null;
         for (Move move : MOVES) {
-            result = moved(result, move);
+            if (move.to().size() == 1 || at(given, move.from()) instanceof Map) {
+                result = moved(result, move);
+            }
+        }
+        if (at(given, REWIND_USER.from()) instanceof Map<?, ?> user
+                && at(result, SUPERUSER.to()) == null) {
+            // pg_rewind needed a superuser when this layout was current.
+            ConfigDocument both = result.document().patched(tree(SUPERUSER.to(), user));
+            result = new PlacedDocument(result.source(), both, result.spots());
         }
         return rewinds && at(result, USE_REWIND) == null
                 ? new PlacedDocument(

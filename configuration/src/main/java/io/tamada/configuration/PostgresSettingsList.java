@@ -7,7 +7,6 @@ import static io.tamada.configuration.AgentSettings.MAPPING;
 import static io.tamada.configuration.AgentSettings.OPTIONAL_FILE;
 import static io.tamada.configuration.AgentSettings.OPTIONAL_TEXT;
 import static io.tamada.configuration.AgentSettings.TEXT;
-import static io.tamada.configuration.AgentSettings.seconds;
 import static io.tamada.configuration.Setting.both;
 import static io.tamada.configuration.Setting.dynamic;
 import static io.tamada.configuration.Setting.local;
@@ -281,7 +280,8 @@ final class PostgresSettingsList {
                                         "A folder where WAL that a failover left behind is kept, with a list of its transactions, before it is undone."),
                                 both(
                                                 "postgresql.pg_ctl_timeout",
-                                                seconds(1),
+                                                new ValueType.Amount(
+                                                        ValueType.Amount.Unit.SECONDS, 1, 86_400),
                                                 "How long starts, stops and restarts may take.")
                                         .or("60"),
                                 both(

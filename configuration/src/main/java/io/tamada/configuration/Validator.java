@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.Catalogue.Branch;
+import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
 import java.util.ArrayList;
@@ -12,11 +13,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Holds a local configuration against the catalogue: unknown and misplaced keys, wrong values,
-/// what is missing.
+/// Checks the keys of a local configuration against the catalogue: unknown, misplaced and missing
+/// ones.
 ///
-/// Patroni ignores unknown keys, and people keep data of their own beside the settings; so an
-/// unknown key is refused only where it looks like a slip of the fingers.
+/// Patroni ignores unknown keys, and people keep data of their own beside the settings. So an
+/// unknown key is a warning, and fails validation only when it looks like a typing error.
 final class Validator {
 
     private static final Pattern PLAIN_KEY = Pattern.compile("[\\w.-]{1,63}");
@@ -34,7 +35,7 @@ final class Validator {
     void check() {
         level(catalogue.localRoot(), local.document().root(), List.of());
         missing();
-        new CrossChecks(local, findings).check();
+        new CrossChecks(catalogue, local, findings).check();
     }
 
     private void level(Branch branch, Map<?, ?> values, List<String> path) {
@@ -43,11 +44,11 @@ final class Validator {
             String key = String.valueOf(name);
             List<String> here = new ArrayList<>(path);
             here.add(key);
-            Branch known = branch.children.get(SharedParameters.key(withoutDynamic(path), key));
+            Branch known = branch.children.get(SharedParameters.key(Catalogue.inLayer(path), key));
             if (known != null) {
                 known(known, value, here);
             } else if (branch.isOpen()) {
-                SharedParameters.misplaced(withoutDynamic(here))
+                SharedParameters.misplaced(Catalogue.inLayer(here))
                         .ifPresent(why -> findings.notice(local.keyOf(here), name(here), why));
             } else if (!own.contains(key)) {
                 unknown(branch, key, here);
@@ -57,18 +58,7 @@ final class Validator {
 
     private void known(Branch branch, @Nullable Object value, List<String> path) {
         Setting setting = branch.setting;
-        if (value == null || isFalsySection(branch, value)) {
-            return;
-        }
-        if (setting == null && !(value instanceof Map<?, ?>)) {
-            findings.refuse(
-                    local.placeOf(path),
-                    name(path),
-                    "expected " + new ValueType.Mapping().allowed());
-            return;
-        }
-        if (setting != null && !setting.type().accepts(value)) {
-            wrong(setting, value, path);
+        if (value == null) {
             return;
         }
         if (setting != null && setting.type() instanceof ValueType.Options options) {
@@ -83,22 +73,6 @@ final class Validator {
         }
     }
 
-    /// `false` and the empty text switch a section off, as in Patroni.
-    private static boolean isFalsySection(Branch branch, Object value) {
-        return !branch.children.isEmpty()
-                && (value.equals(false) || value.equals("") || value.equals(List.of()));
-    }
-
-    private void wrong(Setting setting, Object value, List<String> path) {
-        String text = catalogue.refusal(setting, path, value);
-        if (isDynamic(path)) {
-            findings.invalid(
-                    local.placeOf(path), name(path), text + "; the standard value counts instead");
-        } else {
-            findings.refuse(local.placeOf(path), name(path), text);
-        }
-    }
-
     private void unknown(Branch branch, String key, List<String> path) {
         Place place = local.keyOf(path);
         String shown = shownName(branch, path);
@@ -107,10 +81,35 @@ final class Validator {
         if (elsewhere.isPresent()) {
             findings.notice(place, shown, "has no effect here; it belongs to " + elsewhere.get());
         } else if (nearest.isPresent()) {
-            findings.refuse(place, shown, "unknown key; did you mean '" + nearest.get() + "'?");
+            List<String> meant = new ArrayList<>(path.subList(0, path.size() - 1));
+            meant.add(nearest.get());
+            findings.add(
+                    new Finding(
+                            lacksRequired(meant) ? Severity.REFUSED : Severity.INVALID,
+                            place,
+                            shown,
+                            "unknown key; did you mean '" + nearest.get() + "'?"));
         } else {
             findings.notice(place, shown, "unknown key, ignored");
         }
+    }
+
+    /// Whether a required setting at or below this path is missing. The misspelled key is then the
+    /// reason why the agent cannot start.
+    private boolean lacksRequired(List<String> path) {
+        String prefix = name(path) + ".";
+        return catalogue.settings().stream()
+                .filter(setting -> setting.need() == Need.REQUIRED)
+                .anyMatch(
+                        setting -> (setting.name() + ".").startsWith(prefix) && isMissing(setting));
+    }
+
+    private boolean isMissing(Setting setting) {
+        String section = setting.path().getFirst();
+        boolean unused =
+                catalogue.stores().contains(section)
+                        && !section.equals(catalogue.storeOf(local.document()));
+        return !unused && local.document().at(setting.path().toArray(String[]::new)) == null;
     }
 
     /// A key beside a secret, or with a secret's name in it, may be the secret itself, with a slip
@@ -148,15 +147,15 @@ final class Validator {
                                 + setting.name()
                                 + " before the first start, `edit-config` afterwards");
             }
-            boolean inDynamic = isDynamic(path);
+            boolean inDynamic = Catalogue.isDynamic(path);
             if (setting.layer() == Layer.LOCAL
                     && inDynamic
-                    && withoutDynamic(path).equals(setting.path())) {
+                    && Catalogue.inLayer(path).equals(setting.path())) {
                 return Optional.of("each member's own configuration: " + setting.name());
             }
             if (setting.layer() != Layer.DYNAMIC
                     && setting.path().equals(List.of("postgresql", key))
-                    && (parent.isEmpty() || (withoutDynamic(path).size() == 1 && inDynamic))) {
+                    && (parent.isEmpty() || (Catalogue.inLayer(path).size() == 1 && inDynamic))) {
                 return Optional.of(
                         "the section postgresql: "
                                 + (inDynamic ? "bootstrap.dcs." : "")
@@ -169,7 +168,7 @@ final class Validator {
     /// Keys that the user names elsewhere: methods to make a replica, and to make a new cluster.
     private Set<String> namesOfTheirOwn(List<String> path) {
         Set<String> own = new HashSet<>();
-        List<String> inner = isDynamic(path) ? withoutDynamic(path) : path;
+        List<String> inner = Catalogue.inLayer(path);
         if (inner.equals(List.of("postgresql"))) {
             for (String list : List.of("create_replica_methods", "create_replica_method")) {
                 addAll(own, local.document().at("postgresql", list));
@@ -192,12 +191,7 @@ final class Validator {
 
     private void missing() {
         for (Setting setting : catalogue.settings()) {
-            Object value = local.document().at(setting.path().toArray(String[]::new));
-            boolean unused =
-                    catalogue.stores().contains(setting.path().getFirst())
-                            && local.document().at(setting.path().getFirst()) == null;
-            boolean given = value != null && !value.toString().isBlank();
-            if (setting.need() == Need.OPTIONAL || given || unused) {
+            if (setting.need() == Need.OPTIONAL || !isMissing(setting)) {
                 continue;
             }
             String text =
@@ -213,14 +207,6 @@ final class Validator {
                 findings.invalid(place, setting.name(), text);
             }
         }
-    }
-
-    private static boolean isDynamic(List<String> path) {
-        return path.size() >= 2 && path.subList(0, 2).equals(Catalogue.FIRST_DYNAMIC);
-    }
-
-    private static List<String> withoutDynamic(List<String> path) {
-        return isDynamic(path) ? path.subList(2, path.size()) : path;
     }
 
     private static String name(List<String> path) {

@@ -2,70 +2,96 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
 import io.tamada.ha.model.ConfigDocument;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.MappingStartEvent;
+import org.yaml.snakeyaml.events.NodeEvent;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
 
 /// Reads YAML 1.1 (`on`, `off`, `yes` and `no` are booleans) into plain values with their places.
 ///
-/// Only plain data is understood, within limits: depth, size, aliases. Whatever is wrong becomes a
-/// finding with its place; a finding never repeats a value, for it may be a password that lacks its
-/// quotes.
+/// Values are built from the parser's events, so reading stops as soon as a limit on size or depth
+/// is exceeded. Every error becomes a finding with its place. A finding never repeats a value,
+/// which may be a password that lacks its quotes.
 public final class YamlReader {
 
-    private static final int DEPTH_MAX = 50;
-    private static final int VALUES_MAX = 100_000;
-    private static final int CHARACTERS_MAX = 4_000_000;
+    /// A deeper value is reported at the place of its ancestor. No setting is that deep.
+    private static final int PLACES_DEPTH_MAX = 8;
+
     private static final String QUOTES =
             "; a value that begins with one of * & ! % @ ` or contains ': ' or ' #' needs quotes";
 
-    private final String source;
-    private final Findings findings;
-    private final PlainScalars scalars = new PlainScalars(options());
-    private final Map<List<String>, Spot> spots = new HashMap<>();
-    private final List<Node> open = new ArrayList<>();
-    private int values;
+    private static final Set<Tag> SCALARS =
+            Set.of(Tag.STR, Tag.NULL, Tag.BOOL, Tag.INT, Tag.FLOAT, Tag.TIMESTAMP);
+    private static final Set<Tag> MAPPINGS = Set.of(Tag.MAP, Tag.SET);
+    private static final Set<Tag> SEQUENCES = Set.of(Tag.SEQ, Tag.OMAP, Tag.PAIRS);
 
-    private YamlReader(String source, Findings findings) {
+    /// A value with an anchor, and what each alias of it uses of the limits.
+    private record Anchored(@Nullable Object value, long values, long characters, int height) {}
+
+    private final String source;
+    private final String text;
+    private final Findings findings;
+    private final InputLimits limits;
+    private final Parser parser;
+    private final Map<List<String>, Spot> spots = new HashMap<>();
+    private final Map<String, Anchored> anchors = new HashMap<>();
+    private final List<String> path = new ArrayList<>();
+    private @Nullable Mark position;
+    private int depth;
+    private int deepest;
+
+    private YamlReader(String source, String text, Findings findings, InputLimits limits) {
         this.source = source;
+        this.text = text;
         this.findings = findings;
+        this.limits = limits;
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        this.parser = new ParserImpl(new StreamReader(text), options);
     }
 
     /// Reads a document whose root is a mapping; an empty one gives an empty tree.
     public static PlacedDocument mapping(String source, String text, Findings findings) {
-        return new YamlReader(source, findings).document(text);
+        return mapping(source, text, findings, new InputLimits());
+    }
+
+    /// The same for one of several documents that share the limits.
+    static PlacedDocument mapping(
+            String source, String text, Findings findings, InputLimits limits) {
+        return new YamlReader(source, text, findings, limits).document();
     }
 
     /// Reads any value, without keeping places.
     ///
     /// @return null when it is null, and also when it can't be read, which is then a finding
     public static @Nullable Object value(String source, String text, Findings findings) {
-        return new YamlReader(source, findings).read(text, new ArrayList<>());
+        return new YamlReader(source, text, findings, new InputLimits()).read();
     }
 
-    private PlacedDocument document(String text) {
-        Object root = read(text, new ArrayList<>());
+    private PlacedDocument document() {
         Place whole = Place.of(source);
-        return switch (root) {
+        return switch (read()) {
             case null -> PlacedDocument.empty(whole);
             case Map<?, ?> map -> {
                 Map<String, @Nullable Object> typed = new LinkedHashMap<>();
@@ -82,10 +108,10 @@ public final class YamlReader {
         };
     }
 
-    private @Nullable Object read(String text, List<String> path) {
+    private @Nullable Object read() {
         try {
-            Node node = new Yaml(scalars).compose(new StringReader(text));
-            return node == null ? null : plain(node, path);
+            InputLimits.checkText(text);
+            return stream();
         } catch (MarkedYAMLException e) {
             findings.refuse(
                     place(e.getProblemMark()),
@@ -93,125 +119,174 @@ public final class YamlReader {
                     "not valid YAML: " + problem(e.getProblem()) + QUOTES);
         } catch (ReaderException e) {
             findings.refuse(
-                    placeOfIndex(text, e.getPosition()),
+                    placeOfIndex(e.getPosition()),
                     "",
                     "not valid YAML: a character that YAML doesn't allow (code "
                             + e.getCodePoint()
                             + "); remove it");
-        } catch (Unreadable e) {
-            findings.refuse(e.place, "", e.text);
-        } catch (YAMLException | StackOverflowError e) {
-            findings.refuse(
-                    Place.of(source), "", "not valid YAML: too deep, too long or too many aliases");
+        } catch (Unreadable | InputLimits.Exceeded e) {
+            findings.refuse(place(position), "", String.valueOf(e.getMessage()));
+        } catch (YAMLException | IllegalArgumentException _) {
+            findings.refuse(place(position), "", "not valid YAML after this place" + QUOTES);
         }
         return null;
     }
 
-    private static LoaderOptions options() {
-        LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(DEPTH_MAX);
-        options.setCodePointLimit(CHARACTERS_MAX);
-        options.setMaxAliasesForCollections(DEPTH_MAX);
-        options.setAllowRecursiveKeys(false);
-        options.setWarnOnDuplicateKeys(false);
-        return options;
-    }
-
-    private @Nullable Object plain(Node node, List<String> path) {
-        values++;
-        if (values > VALUES_MAX || open.size() > DEPTH_MAX || open.contains(node)) {
-            throw new Unreadable(
-                    place(node.getStartMark()), "too many values, too deep, or an alias of itself");
-        }
-        open.add(node);
-        Object result =
-                switch (node) {
-                    case MappingNode mapping -> map(mapping, path);
-                    case SequenceNode sequence -> list(sequence, path);
-                    case ScalarNode scalar -> scalar(scalar);
-                    default ->
-                            throw new Unreadable(
-                                    place(node.getStartMark()),
-                                    "not valid YAML: an unexpected part");
-                };
-        open.removeLast();
-        return result;
-    }
-
-    private Map<String, @Nullable Object> map(MappingNode node, List<String> path) {
-        plainTag(node, Tag.MAP);
-        noticeRepeatedKeys(node, path);
-        scalars.resolveMerges(node);
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        for (NodeTuple entry : node.getValue()) {
-            Place keyPlace = place(entry.getKeyNode().getStartMark());
-            if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-                throw new Unreadable(keyPlace, "a key must be plain text");
-            }
-            String name = key.getValue();
-            List<String> here = with(path, name);
-            spots.put(here, new Spot(keyPlace, place(entry.getValueNode().getStartMark())));
-            result.put(name, plain(entry.getValueNode(), here));
-        }
-        return result;
-    }
-
-    /// Before merges are spread, for a key beside a merge is no repetition.
-    private void noticeRepeatedKeys(MappingNode node, List<String> path) {
-        Set<String> seen = new HashSet<>();
-        for (NodeTuple entry : node.getValue()) {
-            if (entry.getKeyNode() instanceof ScalarNode key && !seen.add(key.getValue())) {
-                findings.notice(
-                        place(key.getStartMark()),
-                        String.join(".", with(path, key.getValue())),
-                        "given twice; the last one counts");
-            }
-        }
-    }
-
-    private List<@Nullable Object> list(SequenceNode node, List<String> path) {
-        plainTag(node, Tag.SEQ);
-        List<@Nullable Object> result = new ArrayList<>();
-        for (Node item : node.getValue()) {
-            List<String> here = with(path, String.valueOf(result.size()));
-            Place place = place(item.getStartMark());
-            spots.put(here, new Spot(place, place));
-            result.add(plain(item, here));
-        }
-        return result;
-    }
-
-    private @Nullable Object scalar(ScalarNode node) {
-        Tag tag = node.getTag();
-        if (tag.equals(Tag.NULL)) {
+    private @Nullable Object stream() {
+        next();
+        if (next().is(Event.ID.StreamEnd)) {
             return null;
         }
-        if (tag.equals(Tag.BOOL) || tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) {
-            try {
-                return scalars.build(node);
-            } catch (NumberFormatException e) {
-                return node.getValue();
+        Object root = node(next());
+        next();
+        if (!next().is(Event.ID.StreamEnd)) {
+            throw new Unreadable("not valid YAML: a second document begins here; remove the ---");
+        }
+        return root;
+    }
+
+    private Event next() {
+        Event event = parser.getEvent();
+        position = event.getStartMark();
+        return event;
+    }
+
+    private @Nullable Object node(Event event) {
+        if (event instanceof AliasEvent alias) {
+            return aliased(alias);
+        }
+        long valuesBefore = limits.values();
+        long charactersBefore = limits.characters();
+        int deepestBefore = deepest;
+        deepest = depth;
+        Object value = event instanceof ScalarEvent scalar ? scalar(scalar) : collection(event);
+        if (event instanceof NodeEvent node && node.getAnchor() != null) {
+            anchors.put(
+                    node.getAnchor(),
+                    new Anchored(
+                            value,
+                            limits.values() - valuesBefore,
+                            limits.characters() - charactersBefore,
+                            deepest - depth));
+        }
+        deepest = Math.max(deepest, deepestBefore);
+        return value;
+    }
+
+    private @Nullable Object aliased(AliasEvent alias) {
+        Anchored anchored = anchors.get(alias.getAnchor());
+        if (anchored == null) {
+            throw new Unreadable("not valid YAML: an undefined or recursive alias" + QUOTES);
+        }
+        limits.use(anchored.values(), anchored.characters());
+        reach(depth + anchored.height());
+        return anchored.value();
+    }
+
+    private void reach(int level) {
+        InputLimits.checkDepth(level);
+        deepest = Math.max(deepest, level);
+    }
+
+    private @Nullable Object scalar(ScalarEvent scalar) {
+        String written = scalar.getValue();
+        limits.use(1, written.length());
+        if (scalar.getImplicit().canOmitTagInPlainScalar()) {
+            return YamlScalars.value(YamlScalars.typeOf(written), written);
+        }
+        if (Tag.BINARY.getValue().equals(scalar.getTag())) {
+            return new String(Base64.getMimeDecoder().decode(written), StandardCharsets.UTF_8);
+        }
+        checkTag(scalar.getTag(), SCALARS);
+        return scalar.getTag() == null
+                ? written
+                : YamlScalars.value(new Tag(scalar.getTag()), written);
+    }
+
+    private Object collection(Event start) {
+        boolean mapping = start instanceof MappingStartEvent;
+        checkTag(((CollectionStartEvent) start).getTag(), mapping ? MAPPINGS : SEQUENCES);
+        limits.use(1, 0);
+        depth++;
+        reach(depth);
+        Object result = mapping ? map() : list();
+        depth--;
+        return result;
+    }
+
+    private Map<String, @Nullable Object> map() {
+        Map<String, @Nullable Object> merged = new LinkedHashMap<>();
+        Map<String, @Nullable Object> own = new LinkedHashMap<>();
+        for (Event key = next(); !key.is(Event.ID.MappingEnd); key = next()) {
+            if (key instanceof ScalarEvent word && word.isPlain() && word.getValue().equals("<<")) {
+                merge(node(next()), merged);
+                continue;
             }
+            String name = name(key);
+            if (own.containsKey(name)) {
+                String parent = path.isEmpty() ? "" : String.join(".", path) + ".";
+                findings.notice(
+                        place(key.getStartMark()),
+                        parent + name,
+                        "given twice; the last one counts");
+            }
+            own.put(name, child(name, key, next()));
         }
-        // A date stays the text that it is; so does everything quoted.
-        if (!tag.equals(Tag.TIMESTAMP)) {
-            plainTag(node, Tag.STR);
+        if (merged.isEmpty()) {
+            return own;
         }
-        return node.getValue();
+        merged.putAll(own);
+        return merged;
     }
 
-    private void plainTag(Node node, Tag expected) {
-        if (!node.getTag().equals(expected)) {
-            throw new Unreadable(
-                    place(node.getStartMark()),
-                    "not valid YAML: a tag that is not known here" + QUOTES);
+    private String name(Event key) {
+        Object name = node(key);
+        if (name instanceof Map || name instanceof List) {
+            position = key.getStartMark();
+            throw new Unreadable("a key must be plain text");
+        }
+        // A key is not a value of its own.
+        limits.use(-1, 0);
+        return name instanceof Double ? PythonText.of(name) : String.valueOf(name);
+    }
+
+    /// Of several mappings after `<<`, the first one that has a key wins.
+    private static void merge(@Nullable Object given, Map<String, @Nullable Object> into) {
+        List<?> mappings = given instanceof List<?> list ? list : Collections.singletonList(given);
+        for (Object each : mappings.reversed()) {
+            if (!(each instanceof Map<?, ?> map)) {
+                throw new Unreadable("not valid YAML: << needs a mapping or a list of mappings");
+            }
+            map.forEach((key, value) -> into.put(String.valueOf(key), value));
         }
     }
 
-    private static List<String> with(List<String> path, String name) {
-        List<String> longer = new ArrayList<>(path);
-        longer.add(name);
-        return List.copyOf(longer);
+    private List<@Nullable Object> list() {
+        List<@Nullable Object> result = new ArrayList<>();
+        for (Event item = next(); !item.is(Event.ID.SequenceEnd); item = next()) {
+            result.add(child(String.valueOf(result.size()), item, item));
+        }
+        return result;
+    }
+
+    private @Nullable Object child(String name, Event key, Event value) {
+        path.add(name);
+        if (path.size() <= PLACES_DEPTH_MAX) {
+            spots.put(
+                    List.copyOf(path),
+                    new Spot(place(key.getStartMark()), place(value.getStartMark())));
+        }
+        Object result = node(value);
+        path.removeLast();
+        return result;
+    }
+
+    private static void checkTag(@Nullable String tag, Set<Tag> known) {
+        if (tag != null
+                && !tag.equals("!")
+                && known.stream().noneMatch(each -> each.getValue().equals(tag))) {
+            throw new Unreadable("not valid YAML: a tag that is not known here" + QUOTES);
+        }
     }
 
     private Place place(@Nullable Mark mark) {
@@ -220,7 +295,7 @@ public final class YamlReader {
                 : new Place(source, mark.getLine() + 1, mark.getColumn() + 1);
     }
 
-    private Place placeOfIndex(String text, int index) {
+    private Place placeOfIndex(int index) {
         String before = text.substring(0, Math.clamp(index, 0, text.length()));
         int line = (int) before.chars().filter(c -> c == '\n').count() + 1;
         return new Place(source, line, before.length() - before.lastIndexOf('\n'));
@@ -229,37 +304,15 @@ public final class YamlReader {
     /// The parser's sentence without the piece of text that it quotes.
     private static String problem(@Nullable String text) {
         return String.valueOf(text)
-                .replaceAll(
-                        "(?s)\\b(undefined alias|duplicate anchor|tag handle|for the tag|directive)\\b.*",
-                        "$1")
+                .replaceAll("(?s)\\b(tag handle|for the tag|directive)\\b.*", "$1")
                 .replace('\n', ' ');
-    }
-
-    /// Builds numbers and booleans by YAML's rules, and spreads `<<` merges.
-    private static final class PlainScalars extends SafeConstructor {
-
-        PlainScalars(LoaderOptions options) {
-            super(options);
-        }
-
-        @Nullable Object build(ScalarNode node) {
-            return constructDocument(node);
-        }
-
-        void resolveMerges(MappingNode node) {
-            flattenMapping(node);
-        }
     }
 
     private static final class Unreadable extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final transient Place place;
-        private final String text;
 
-        Unreadable(Place place, String text) {
+        Unreadable(String text) {
             super(text, null, false, false);
-            this.place = place;
-            this.text = text;
         }
     }
 }

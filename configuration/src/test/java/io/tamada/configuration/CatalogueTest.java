@@ -131,12 +131,14 @@ class CatalogueTest {
                                         "parameters",
                                         Map.of("max_connections", 5L, "work_mem", "8MB"))));
         List<String> problems = new ArrayList<>();
-        ConfigDocument usable = catalogue.usable(dynamic, problems);
+        ConfigDocument usable = Interpreter.dynamic(catalogue, dynamic, problems);
         assertThat(usable.root())
                 .isEqualTo(
                         Map.of(
                                 "postgresql",
                                 Map.of(
+                                        "use_pg_rewind",
+                                        true,
                                         "pg_ctl_timeout",
                                         30L,
                                         "parameters",

@@ -6,6 +6,8 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.ShelfConfiguration;
 import io.tamada.testkit.ShelfProvider;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -76,7 +78,7 @@ class EnvironmentTest {
             for (String name : word.substring(colon + 1).split(",", -1)) {
                 for (String product : List.of("PATRONI_", "TAMADA_")) {
                     String variable = product + prefix + name;
-                    assertThat(read(Map.of(variable, "a: 1")).root()).as(variable).isNotEmpty();
+                    assertThat(read(Map.of(variable, "1")).root()).as(variable).isNotEmpty();
                 }
             }
         }
@@ -175,7 +177,7 @@ class EnvironmentTest {
     void aVariableThatCantBeReadIsNamedWithoutItsValue() {
         read(Map.of("PATRONI_SHELF_BOARDS", "[sesame", "PATRONI_SHELF_LABELS", "sesame]["));
 
-        assertThat(findings.of(Finding.Severity.REFUSED))
+        assertThat(findings.of(Finding.Severity.INVALID))
                 .hasSize(2)
                 .allSatisfy(finding ->
                         assertThat(finding.toString())
@@ -207,5 +209,32 @@ class EnvironmentTest {
 
         assertThat(read.findings()).isEmpty();
         assertThat(read.name().value()).isEqualTo("node1");
+    }
+
+    @Test
+    void aVariableThatCantBeConvertedIsIgnoredUnlessItRestrictsAccess() {
+        assertThat(read(Map.of("PATRONI_SHELF_PORT", "x", "PATRONI_CTL_INSECURE", "x")).root())
+                .isEmpty();
+        assertThat(findings.refused()).isFalse();
+
+        read(Map.of("PATRONI_RESTAPI_ALLOWLIST", "[10.0.0.1"));
+        assertThat(findings.refused()).isTrue();
+    }
+
+    @Test
+    void aCompleteEnvironmentReplacesAFileThatNeverExisted() throws IOException {
+        Map<String, String> variables =
+                Map.of("PATRONI_CONFIGURATION", ShelfConfiguration.COMPLETE);
+        assertThat(
+                        Configurations.reader(directory.resolve("none.yml"), variables)
+                                .read()
+                                .findings())
+                .extracting(Finding::severity)
+                .containsExactly(Finding.Severity.INVALID);
+
+        Path file = ShelfConfiguration.write(directory, ShelfConfiguration.COMPLETE);
+        ConfigurationReader reader = Configurations.reader(file, variables);
+        Files.delete(file);
+        assertThat(reader.read().isRefused()).isTrue();
     }
 }

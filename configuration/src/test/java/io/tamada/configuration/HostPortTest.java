@@ -17,6 +17,8 @@ class HostPortTest {
                 .contains(new HostPort(List.of("a", "::1"), 5432));
         assertThat(HostPort.parse("[fe80::1]:1", null))
                 .contains(new HostPort(List.of("fe80::1"), 1));
+        assertThat(HostPort.parse("::1:5431", 5432)).contains(new HostPort(List.of("::1"), 5431));
+        assertThat(HostPort.parse("a,::1", 5432)).contains(new HostPort(List.of("a", "::1"), 5432));
         assertThat(HostPort.parse(":8008", null)).contains(new HostPort(List.of(), 8008));
         assertThat(HostPort.parse("host", 5432)).contains(new HostPort(List.of("host"), 5432));
         assertThat(HostPort.parse("::1", 5432)).contains(new HostPort(List.of("::1"), 5432));

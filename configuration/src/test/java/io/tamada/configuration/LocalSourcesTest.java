@@ -83,4 +83,17 @@ class LocalSourcesTest {
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.text()).contains("PATRONI_CONFIGURATION"));
     }
+
+    @Test
+    void filesOfADirectoryShareTheLimits() throws IOException {
+        String half = ": [&a [" + "x,".repeat(999) + "], " + "*a,".repeat(60) + "]";
+        for (String name : new String[] {"a", "b", "c"}) {
+            Files.writeString(directory.resolve(name + ".yml"), name + half);
+        }
+
+        assertThat(read(directory).findings())
+                .singleElement()
+                .asString()
+                .contains("b.yml", "too many values");
+    }
 }

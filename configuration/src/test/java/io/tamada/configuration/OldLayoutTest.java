@@ -78,4 +78,16 @@ class OldLayoutTest {
         assertThat(read.document().at("postgresql", "authentication", "superuser", "username"))
                 .isEqualTo("postgres");
     }
+
+    @Test
+    void theUserForRewindIsTheSuperuserWhereThereIsNoOther() {
+        String yaml =
+                ShelfConfiguration.COMPLETE.replace(TODAY, "  pg_rewind: {username: admin}\n");
+
+        assertThat(
+                        Configurations.read(directory, yaml)
+                                .document()
+                                .at("postgresql", "authentication", "superuser", "username"))
+                .isEqualTo("admin");
+    }
 }

@@ -34,18 +34,19 @@ class ValidatorTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "connect_address: 10.0.0.1:8008 | conect_address: 10.0.0.1:8008 | connect_address",
-                "retry_timeout: 10              | retry_timout: 10              | retry_timeout",
-                "data_dir: /srv/pg/data         | data_dri: /srv/pg/data        | data_dir",
-                "superuser:                     | superusr:                     | superuser",
-                "scope: demo                    | scoep: demo                   | scope",
-                "host: 10.0.0.9                 | hsot: 10.0.0.9                | host",
-                "initdb:                        | intidb:                       | initdb"
+                "connect_address: 10.0.0.1:8008 | conect_address: 10.0.0.1:8008 | connect_address | INVALID",
+                "retry_timeout: 10              | retry_timout: 10              | retry_timeout | INVALID",
+                "data_dir: /srv/pg/data         | data_dri: /srv/pg/data        | data_dir | REFUSED",
+                "superuser:                     | superusr:                     | superuser | INVALID",
+                "scope: demo                    | scoep: demo                   | scope | REFUSED",
+                "host: 10.0.0.9                 | hsot: 10.0.0.9                | host | INVALID",
+                "initdb:                        | intidb:                       | initdb | INVALID"
             })
-    void aMisspeltKeyIsRefusedWithTheNameThatWasMeant(String from, String to, String meant) {
+    void aMisspeltKeyStopsTheAgentOnlyWhenItIsRequired(
+            String from, String to, String meant, Severity severity) {
         assertThat(findings(changed(from, to)))
                 .anySatisfy(finding -> {
-                    assertThat(finding.severity()).isEqualTo(Severity.REFUSED);
+                    assertThat(finding.severity()).isEqualTo(severity);
                     assertThat(finding.text())
                             .isEqualTo("unknown key; did you mean '" + meant + "'?");
                     assertThat(finding.place().line()).isPositive();
@@ -198,19 +199,13 @@ class ValidatorTest {
             value = {
                 "listen: 10.0.0.1:8008   | listen: 10.0.0.1          | restapi.listen",
                 "listen: 10.0.0.1:8008   | listen: 10.0.0.1:99999    | restapi.listen",
-                "tags:                   | log: {level: LOUD}        | log.level",
-                "tags:                   | log: {mode: 0999}         | log.mode",
-                "failover_priority: 2    | nofailover: perhaps       | tags.nofailover",
                 "data_dir: /srv/pg/data  | data_dir: [a]             | postgresql.data_dir",
                 "host: 10.0.0.9          | port: 70000               | shelf.port",
                 "host: 10.0.0.9          | wood: plastic             | shelf.wood",
                 "host: 10.0.0.9          | patience: soon            | shelf.patience"
             })
     void aWrongValueIsRefusedWithWhatIsAllowed(String from, String to, String path) {
-        String yaml =
-                from.equals("tags:") ? ShelfConfiguration.COMPLETE + to + "\n" : changed(from, to);
-
-        assertThat(findings(yaml))
+        assertThat(findings(changed(from, to)))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.REFUSED);

@@ -99,7 +99,7 @@ class YamlReaderTest {
                 "a: \u0007\n",
                 "? [complex]\n: key\n",
                 "a: !!java.lang.Runtime x\n",
-                "a: !!set {x, y}\n",
+                "a: {<<: 5}\n",
                 "a: 1\n---\nb: 2\n"
             })
     void whatIsNoPlainMappingIsRefused(String yaml) {
@@ -152,5 +152,47 @@ class YamlReaderTest {
                                 .doesNotContain("\n");
                     });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4711e23", "1.0e3", "-.5", "018", "0o17", "1:60", "y"})
+    void whatIsTextToPyYamlIsText(String word) {
+        assertThat(YamlReader.value("f", word, findings)).isEqualTo(word);
+    }
+
+    @Test
+    void whatIsWrittenIsReadBackUnchanged() {
+        List<Object> values =
+                List.of(
+                        1e20,
+                        1.5e-7,
+                        12345678.9,
+                        Double.NEGATIVE_INFINITY,
+                        "0_",
+                        "1:30",
+                        "on",
+                        "\u0007é");
+
+        assertThat(YamlReader.value("f", YamlWriter.block(values), findings)).isEqualTo(values);
+    }
+
+    @Test
+    void anExceededLimitIsNamed() {
+        String deep = "[".repeat(30) + "%s" + "]".repeat(30);
+        String wide = "x".repeat(InputLimits.LINE_MAX / 2);
+        YamlReader.mapping(
+                "f", "a: &a " + deep.formatted("x") + "\nb: " + deep.formatted("*a"), findings);
+        YamlReader.mapping("f", "a: " + wide + wide, findings);
+        YamlReader.mapping("f", "a: &a " + wide + "\nb: [" + "*a,".repeat(20) + "]", findings);
+        YamlReader.mapping(
+                "f", "a: &a [" + "x,".repeat(999) + "]\nb: [" + "*a,".repeat(100) + "]", findings);
+
+        assertThat(findings.of(Finding.Severity.REFUSED))
+                .extracting(Finding::text)
+                .containsExactly(
+                        "nested too deeply; the limit is 50 levels",
+                        "a line is too long; the limit is 500000 characters",
+                        "too much text; the limit is 4000000 characters",
+                        "too many values; the limit is 100000 values");
     }
 }

@@ -1,0 +1,177 @@
+package io.tamada.configuration;
+
+import io.tamada.configuration.Catalogue.Branch;
+import io.tamada.configuration.Finding.Severity;
+import io.tamada.ha.model.ConfigDocument;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a configuration as written into the configuration in force: each known setting gets the
+/// value of its [Reading], and values that do not fit are reported.
+///
+/// A local value that is ignored becomes null and keeps its key, because a local key hides the
+/// dynamic one whatever its value is.
+final class Interpreter {
+
+    /// Sections that Patroni runs with when they are not mappings.
+    private static final Set<String> OPTIONAL_SECTIONS =
+            Set.of("citus", "journal", "postgresql.callbacks");
+
+    private static final List<String> PARAMETERS = List.of("postgresql", "parameters");
+
+    /// Receives what is wrong with a value.
+    interface Report {
+        void add(Severity severity, List<String> path, String text);
+    }
+
+    private final Catalogue catalogue;
+    private final Report report;
+
+    /// True for values that can never stop the agent.
+    private final boolean lenient;
+
+    private Interpreter(Catalogue catalogue, Report report, boolean lenient) {
+        this.catalogue = catalogue;
+        this.report = report;
+        this.lenient = lenient;
+    }
+
+    /// The local configuration in force. `bootstrap.dcs` is checked, and stays as written. Neither
+    /// it nor the section of an unused store can stop the agent.
+    static PlacedDocument local(Catalogue catalogue, PlacedDocument given, Findings findings) {
+        Report report =
+                (severity, path, text) ->
+                        findings.add(
+                                new Finding(
+                                        severity,
+                                        given.placeOf(path),
+                                        String.join(".", path),
+                                        text));
+        Map<String, @Nullable Object> root = new LinkedHashMap<>();
+        String store = catalogue.storeOf(given.document());
+        given.document()
+                .root()
+                .forEach((key, value) -> {
+                    boolean unused = catalogue.stores().contains(key) && !key.equals(store);
+                    Branch branch = catalogue.localRoot().children.get(key);
+                    root.put(
+                            key,
+                            branch == null
+                                    ? value
+                                    : new Interpreter(catalogue, report, unused)
+                                            .value(branch, value, List.of(key)));
+                });
+        return new PlacedDocument(given.source(), ConfigDocument.of(root), given.spots());
+    }
+
+    /// The dynamic configuration with its section `postgresql` as it is in force. Anybody may have
+    /// written it, and one wrong value must not cost the others. The rest has a reader that does
+    /// the same.
+    ///
+    /// @param problems gets a sentence about each value that is not used as written
+    static ConfigDocument dynamic(
+            Catalogue catalogue, ConfigDocument given, List<String> problems) {
+        String key = PARAMETERS.getFirst();
+        Branch branch = catalogue.dynamicRoot().children.get(key);
+        if (branch == null || given.at(key) == null) {
+            return given;
+        }
+        Report report = (_, path, text) -> problems.add(String.join(".", path) + ": " + text);
+        Map<String, @Nullable Object> root = new LinkedHashMap<>(given.root());
+        root.put(
+                key,
+                new Interpreter(catalogue, report, true)
+                        .value(branch, given.at(key), List.of(key)));
+        return ConfigDocument.of(root);
+    }
+
+    private @Nullable Object value(Branch branch, @Nullable Object given, List<String> path) {
+        if (path.equals(Catalogue.FIRST_DYNAMIC) && !lenient) {
+            Object _ = new Interpreter(catalogue, report, true).value(branch, given, path);
+            return given;
+        }
+        if (path.equals(PARAMETERS) && (given == null || Reading.isEmpty(given))) {
+            // Null would delete the dynamic parameters when the two are merged.
+            return Map.of();
+        }
+        Setting setting = branch.setting;
+        boolean section = setting == null || !branch.children.isEmpty();
+        if (section && !(given instanceof Map) && (given == null || Reading.isEmpty(given))) {
+            return null;
+        }
+        Object value = setting == null ? section(given, path) : setting(setting, given, path);
+        return value instanceof Map<?, ?> map ? entries(branch, map, path) : value;
+    }
+
+    private @Nullable Object section(@Nullable Object given, List<String> path) {
+        if (given instanceof Map) {
+            return given;
+        }
+        boolean ignored = lenient || OPTIONAL_SECTIONS.contains(String.join(".", path));
+        String text = "expected " + new ValueType.Mapping().allowed();
+        report.add(
+                ignored ? Severity.INVALID : Severity.REFUSED,
+                path,
+                ignored ? text + "; it is ignored" : text);
+        return ignored ? null : given;
+    }
+
+    private @Nullable Object setting(Setting setting, @Nullable Object given, List<String> path) {
+        Reading reading = Reading.of(setting, given);
+        if (lenient && reading.severity() == Severity.REFUSED) {
+            reading = new Reading(null, Severity.INVALID, "it is ignored");
+        }
+        Severity severity = reading.severity();
+        if (severity == Severity.NOTICE) {
+            report.add(severity, path, reading.remark());
+        } else if (severity != null) {
+            String problem =
+                    given == null ? "has no value" : catalogue.refusal(setting, path, given);
+            report.add(
+                    severity,
+                    path,
+                    reading.remark().isEmpty() ? problem : problem + "; " + reading.remark());
+        }
+        return reading.value();
+    }
+
+    private Map<String, @Nullable Object> entries(
+            Branch branch, Map<?, ?> given, List<String> path) {
+        Map<String, @Nullable Object> result = new LinkedHashMap<>();
+        given.forEach((name, value) -> {
+            String key = String.valueOf(name);
+            Branch known = branch.children.get(SharedParameters.key(Catalogue.inLayer(path), key));
+            if (known != null) {
+                Object inForce = value(known, value, with(path, key));
+                if (inForce != null || !lenient) {
+                    result.put(key, inForce);
+                }
+            } else if (holdsScalars(path) && (value instanceof Map || value instanceof List)) {
+                report.add(
+                        Severity.INVALID,
+                        with(path, key),
+                        "expected a single value; it is ignored (check the indentation)");
+            } else {
+                result.put(key, value);
+            }
+        });
+        return result;
+    }
+
+    private static boolean holdsScalars(List<String> path) {
+        List<String> inner = Catalogue.inLayer(path);
+        return inner.size() == 2
+                && inner.getFirst().equals(PARAMETERS.getFirst())
+                && inner.getLast().matches("parameters.*|recovery_conf|callbacks|bin_name");
+    }
+
+    private static List<String> with(List<String> path, String key) {
+        List<String> longer = new ArrayList<>(path);
+        longer.add(key);
+        return longer;
+    }
+}

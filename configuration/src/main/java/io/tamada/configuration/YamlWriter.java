@@ -1,0 +1,74 @@
+package io.tamada.configuration;
+
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.nodes.NodeId;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/// Writes plain values as YAML that [YamlReader] and Patroni read back unchanged.
+public final class YamlWriter {
+
+    private static final int WIDTH = 200;
+
+    private YamlWriter() {}
+
+    /// Block style, with a line end after the last line.
+    public static String block(@Nullable Object value) {
+        return dump(value, DumperOptions.FlowStyle.BLOCK);
+    }
+
+    /// One line without a line end, for example `{a: b}`.
+    public static String flow(@Nullable Object value) {
+        return dump(value, DumperOptions.FlowStyle.FLOW).stripTrailing();
+    }
+
+    private static String dump(@Nullable Object value, DumperOptions.FlowStyle style) {
+        boolean block = style == DumperOptions.FlowStyle.BLOCK;
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(style);
+        options.setWidth(block ? WIDTH : Integer.MAX_VALUE);
+        options.setSplitLines(block);
+        options.setDereferenceAliases(true);
+        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
+        LoaderOptions unused = new LoaderOptions();
+        return new Yaml(
+                        new SafeConstructor(unused),
+                        new Floats(options),
+                        options,
+                        unused,
+                        new Types())
+                .dump(value);
+    }
+
+    /// Java prints `1.0E20`, which is text in YAML 1.1.
+    private static final class Floats extends Representer {
+        Floats(DumperOptions options) {
+            super(options);
+            representers.put(
+                    Double.class,
+                    number ->
+                            representScalar(
+                                    Tag.FLOAT,
+                                    PythonText.of(number)
+                                            .replaceFirst("^(-?\\d)e", "$1.0e")
+                                            .replaceFirst("inf|nan", ".$0")));
+        }
+    }
+
+    /// Has text quoted that either PyYAML or SnakeYAML would read as something else.
+    private static final class Types extends Resolver {
+        @Override
+        public Tag resolve(NodeId kind, String value, boolean implicit) {
+            if (kind != NodeId.scalar || !implicit) {
+                return super.resolve(kind, value, implicit);
+            }
+            Tag type = value.equals("=") ? Tag.YAML : YamlScalars.typeOf(value);
+            return type.equals(Tag.STR) ? super.resolve(kind, value, true) : type;
+        }
+    }
+}

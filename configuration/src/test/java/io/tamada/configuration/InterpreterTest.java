@@ -1,0 +1,119 @@
+package io.tamada.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.configuration.Finding.Severity;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.testkit.ShelfConfiguration;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Which values the agent starts with, and what they mean then.
+class InterpreterTest {
+
+    @TempDir private Path directory;
+
+    /// The complete configuration with one value set.
+    private LocalConfiguration with(String setting, String yaml) {
+        ConfigDocument complete =
+                YamlReader.mapping("", ShelfConfiguration.COMPLETE, new Findings()).document();
+        ConfigDocument marked =
+                complete.patched(OldLayout.tree(List.of(setting.split("\\.")), "PLACE"));
+        return Configurations.read(
+                directory, YamlWriter.block(marked.root()).replace("PLACE", yaml));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "log.file_num                     | 10080        | 10080       |",
+                "log.file_num                     | -1           | 0           | INVALID",
+                "log.level                        | 15           | INFO        |",
+                "log.level                        | NOTSET       | NOTSET      |",
+                "log.level                        | LOUD         | null        | INVALID",
+                "log.mode                         | 644          | 132         | INVALID",
+                "tags.nosync                      | always       | true        | INVALID",
+                "tags.nosync                      | ''           | false       | INVALID",
+                "tags.nosync                      | 'false'      | false       | NOTICE",
+                "tags.nostream                    | always       | false       | INVALID",
+                "watchdog.mode                    | never        | off         | INVALID",
+                "restapi.verify_client            | maybe        | null        | INVALID",
+                "restapi.verify_client            | optional     | optional    | INVALID",
+                "restapi.allowlist                | ''           | null        |",
+                "restapi.request_queue_size       | 65535        | 4096        | INVALID",
+                "restapi.authentication.password  | yes          | True        |",
+                "restapi.authentication.password  | 12345678.90  | 12345678.9  |",
+                "restapi.authentication.password  | ~            | None        | INVALID",
+                "restapi.authentication.username  | ''           | \"\"        | INVALID",
+                "restapi.auth                     | ''           | \"\"        | REFUSED",
+                "restapi.certfile                 | [a]          | [a]         | REFUSED",
+                "restapi.listen                   | ':::8008'    | [::]:8008   |",
+                "postgresql.listen                | 'a, ::1:5431' | a,[::1]:5431 |",
+                "postgresql.callbacks             | ''           | null        |",
+                "postgresql.callbacks.on_start    | ''           | null        | INVALID",
+                "postgresql.pg_ctl_timeout        | 0            | null        | INVALID",
+                "postgresql.create_replica_methods | []          | null        |",
+                "postgresql.parameters            | ~            | {}          |",
+                "postgresql.parameters.pg_hba     | [a]          | null        | INVALID",
+                "postgresql.remove_data_directory_on_rewind_failure | never | false | INVALID",
+                "postgresql.data_dir              | ''           | \"\"        | REFUSED",
+                "bootstrap.initdb                 | checksums    | null        | INVALID",
+                "bootstrap.dcs.postgresql         | text         | text        | INVALID",
+                "lease_guard                      | requierd     | requierd    | REFUSED",
+                "tags                             | [nosync]     | [nosync]    | REFUSED",
+                "shelf.port                       | ''           | null        | INVALID"
+            })
+    void aValueHasItsMeaning(String setting, String yaml, String meaning, Severity severity) {
+        LocalConfiguration read = with(setting, yaml);
+
+        assertThat(String.valueOf(read.document().at(setting.split("\\.")))).isEqualTo(meaning);
+        assertThat(read.findings())
+                .extracting(Finding::severity)
+                .isEqualTo(severity == null ? List.of() : List.of(severity));
+    }
+
+    @Test
+    void anIgnoredLocalValueStillHidesTheDynamicOne() {
+        assertThat(with("postgresql.pre_promote", "''").document().section("postgresql").root())
+                .containsEntry("pre_promote", null);
+    }
+
+    @Test
+    void toolsReadAPasswordAsTheAgentDoes() {
+        Path file =
+                ShelfConfiguration.write(directory, "restapi: {authentication: {password: on}}");
+
+        assertThat(
+                        Configurations.reader(file, Map.of())
+                                .given()
+                                .document()
+                                .at("restapi", "authentication", "password"))
+                .isEqualTo("True");
+    }
+
+    @Test
+    void manyWarningsDoNotHideARefusal() {
+        String unknown =
+                IntStream.range(0, 600)
+                        .mapToObj(i -> "own" + i + ": x\n")
+                        .collect(Collectors.joining());
+
+        assertThat(
+                        Configurations.read(
+                                        directory,
+                                        unknown
+                                                + ShelfConfiguration.COMPLETE.replace(
+                                                        "scope: demo\n", ""))
+                                .isRefused())
+                .isTrue();
+    }
+}
