@@ -168,7 +168,7 @@ final class QueryCommand extends CtlCommand {
         if (table.columns().isEmpty()) {
             return "";
         }
-        Table shown = table.mapped(c -> c instanceof Boolean b ? (b ? "True" : "False") : c);
+        Table shown = table.mapped(SqlValues::text);
         return switch (format) {
             case "pretty" -> OutputFormat.PRETTY.render(shown, "", false);
             case "tsv" -> OutputFormat.separated(shown, delimiter);

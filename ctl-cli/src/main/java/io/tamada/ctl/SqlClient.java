@@ -108,15 +108,8 @@ record SqlClient(@Nullable String database, @Nullable String user, @Nullable Str
         while (rows.next()) {
             List<Object> row = new ArrayList<>();
             for (int i = 1; i <= titles.size(); i++) {
-                Object value = rows.getObject(i);
-                String text = rows.getString(i);
-                row.add(
-                        switch (value) {
-                            case Integer n -> n;
-                            case Long n -> n;
-                            case Boolean b -> b;
-                            case null, default -> text == null ? Table.Missing.VALUE : text;
-                        });
+                Object value = SqlValues.of(rows, i);
+                row.add(value == null ? Table.Missing.VALUE : value);
             }
             all.add(row);
         }

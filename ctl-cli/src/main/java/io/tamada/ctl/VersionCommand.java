@@ -18,6 +18,9 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamadactl version", "  tamadactl version batman pg0"})
 final class VersionCommand extends CtlCommand {
 
+    /// The version of Patroni whose behavior this tool matches.
+    private static final String COMPATIBLE = "4.1.4";
+
     /// From this server version on a version has two parts.
     private static final long TWO_PARTS = 100_000;
 
@@ -42,7 +45,12 @@ final class VersionCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        console().line("tamadactl version " + own());
+        // The launcher sets the property when the tool is called as patronictl.
+        console()
+                .line(
+                        Boolean.getBoolean("tamada.compat")
+                                ? "patronictl version " + COMPATIBLE
+                                : "tamadactl version " + own());
         if (cluster == null) {
             return Outcome.DONE;
         }

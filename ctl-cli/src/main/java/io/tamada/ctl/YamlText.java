@@ -3,40 +3,27 @@ package io.tamada.ctl;
 import io.tamada.configuration.Findings;
 import io.tamada.configuration.PlacedDocument;
 import io.tamada.configuration.YamlReader;
+import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.Yaml;
 
 /// Plain values as YAML with sorted keys, and YAML as plain values.
 final class YamlText {
-
-    private static final int WIDTH = 200;
 
     private YamlText() {}
 
     /// Block style, ends with a line end.
     static String of(@Nullable Object value) {
-        return dump(value, DumperOptions.FlowStyle.BLOCK);
+        return YamlWriter.block(sorted(value));
     }
 
     /// One line without its end, as in `{a: b}`.
     static String flow(@Nullable Object value) {
-        return dump(value, DumperOptions.FlowStyle.FLOW).stripTrailing();
-    }
-
-    private static String dump(@Nullable Object value, DumperOptions.FlowStyle style) {
-        DumperOptions options = new DumperOptions();
-        options.setDefaultFlowStyle(style);
-        options.setWidth(style == DumperOptions.FlowStyle.BLOCK ? WIDTH : Integer.MAX_VALUE);
-        options.setSplitLines(style == DumperOptions.FlowStyle.BLOCK);
-        options.setAllowUnicode(true);
-        options.setDereferenceAliases(true);
-        return new Yaml(options).dump(sorted(value));
+        return YamlWriter.flow(sorted(value));
     }
 
     private static @Nullable Object sorted(@Nullable Object value) {
