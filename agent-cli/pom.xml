@@ -43,10 +43,6 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-rest-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
     <!-- Backends are found by ServiceLoader and never named in code; optional, because users of this artifact choose theirs. -->
     <dependency>
       <groupId>io.tamada</groupId>

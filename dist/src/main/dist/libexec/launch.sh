@@ -4,6 +4,9 @@
 cache=
 # Where a run writes its classes when it ends. In the environment when a launcher calls itself.
 tamada_cache_output=${tamada_cache_output:-}
+# Set by the programs in compat/, which answer with the version of Patroni.
+compat=${tamada_compat:-}
+unset tamada_compat
 for jar in "$tamada_home"/lib/tamada-ha-core-*.jar; do
     release=${jar##*/tamada-ha-core-}
     release=${release%.jar}
@@ -18,12 +21,19 @@ fits() {
     done
 }
 
-# speak_utf8: in the locale C, as cron leaves it, Java takes all that isn't ASCII for question marks, in paths, names and passwords, and initdb
-# makes databases that know no encoding. Python does the same for Patroni (PEP 538); LC_ALL counts as meant.
+# speak_utf8: in the C locale, as cron leaves it, Java replaces non-ASCII characters in paths, arguments and variables with question marks, and
+# initdb creates databases without an encoding. Python switches to UTF-8 for Patroni (PEP 538 and 540). An explicit LC_ALL=C is replaced for the
+# JVM only: `given_locale` tells the agent what to pass on to its children.
 speak_utf8() {
-    case ${LC_ALL:+meant}${LC_CTYPE:-${LANG:-}} in
-        "" | C | POSIX) [ "$(LC_CTYPE=C.UTF-8 locale charmap 2>/dev/null)" != UTF-8 ] || export LC_CTYPE=C.UTF-8 ;;
-    esac
+    given_locale=
+    case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in "" | C | POSIX) ;; *) return 0 ;; esac
+    [ "$(LC_ALL=C.UTF-8 locale charmap 2>/dev/null)" = UTF-8 ] || return 0
+    if [ -n "${LC_ALL:-}" ]; then
+        given_locale=$LC_ALL
+        export LC_ALL=C.UTF-8
+    else
+        export LC_CTYPE=C.UTF-8
+    fi
 }
 
 # launch MAIN_CLASS HEAP ARGUMENT...: becomes the JVM, so that the process id stays the launcher's.
@@ -58,7 +68,8 @@ launch() {
         -Djdk.virtualThreadScheduler.parallelism=8 \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${tamada_cache_output:+"-XX:AOTCacheOutput=$tamada_cache_output"} \
-        "-Dtamada.home=$tamada_home" ${TAMADA_JAVA_OPTS:-} -cp "$tamada_home/lib/*" "$main" "$@"
+        "-Dtamada.home=$tamada_home" ${given_locale:+"-Dtamada.lc_all=$given_locale"} ${compat:+-Dtamada.compat=true} \
+        ${TAMADA_JAVA_OPTS:-} -cp "$tamada_home/lib/*" "$main" "$@"
 }
 
 # become COMMAND...: the command takes this process over. As process 1, which a container without an init starts, it runs as a

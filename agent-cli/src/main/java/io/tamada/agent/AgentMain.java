@@ -12,11 +12,14 @@ import io.tamada.configuration.ConfigurationReference;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.JournalSink;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.rest.ProductVersion;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +56,13 @@ public final class AgentMain {
     }
 
     public static void main(String[] arguments) {
+        // The launcher replaces LC_ALL=C for the JVM alone; initdb and callbacks get the original.
+        String locale = System.getProperty("tamada.lc_all");
+        if (locale != null && !ProcessState.setVariable("LC_ALL", locale)) {
+            System.err.println("tamada: warning: child processes do not inherit LC_ALL=" + locale);
+        }
+        System.setOut(new PrintStream(System.out, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8));
         int code = new AgentMain(System.out, System.err, System.getenv()).run(List.of(arguments));
         System.out.flush();
         System.err.flush();
@@ -76,7 +86,10 @@ public final class AgentMain {
                 yield OK;
             }
             case VERSION -> {
-                out.println("tamada " + version());
+                out.println(
+                        Boolean.getBoolean("tamada.compat")
+                                ? "patroni " + ProductVersion.COMPATIBLE
+                                : "tamada " + version());
                 yield OK;
             }
             case SAMPLE, GENERATE ->
@@ -122,7 +135,7 @@ public final class AgentMain {
             return REFUSED;
         }
         if (options.print()) {
-            out.print(ConfigurationPrinter.yaml(configuration.document()));
+            out.print(YamlWriter.block(configuration.document().root()));
         }
         return OK;
     }
@@ -132,16 +145,17 @@ public final class AgentMain {
         ConfigurationReader reader =
                 new ConfigurationReader(options.file(), environment, providers);
         LocalConfiguration configuration = reader.read();
-        List<Finding> refusals = new ArrayList<>(refusals(configuration.findings()));
-        if (refusals.isEmpty()) {
+        List<Finding> findings = new ArrayList<>(configuration.findings());
+        if (!configuration.isRefused()) {
             Optional<String> wrongUser = Preflight.wrongUser();
             if (wrongUser.isPresent()) {
                 return refused(wrongUser.get());
             }
             Preflight preflight = new Preflight(configuration, environment);
-            refusals.addAll(preflight.files());
-            refusals.addAll(preflight.ports());
+            findings.addAll(preflight.files());
+            findings.addAll(preflight.ports());
         }
+        List<Finding> refusals = refusals(findings);
         if (!refusals.isEmpty()) {
             String more =
                     refusals.size() == 1
@@ -153,6 +167,8 @@ public final class AgentMain {
         }
         Redactor redactor = new Redactor(configuration.secrets());
         try (AgentLog log = AgentLog.start(logSettings(configuration), redactor, err)) {
+            OpenPorts.restApi(configuration).ifPresent(findings::add);
+            findings.forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding.toString()));
             AgentWiring wiring = new AgentWiring(reader, providers, configuration);
             int code = runMember(wiring, configuration, log, redactor);
             return !log.finish() && code == OK ? LOG_INCOMPLETE : code;
@@ -189,9 +205,6 @@ public final class AgentMain {
             JournalSink journal,
             Consumer<Redactor> secrets)
             throws CannotStart, InterruptedException {
-        configuration
-                .findings()
-                .forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding.toString()));
         TagConflicts.of(configuration.tags())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
         ServiceNotice notice = new ServiceNotice(environment.get("NOTIFY_SOCKET"));

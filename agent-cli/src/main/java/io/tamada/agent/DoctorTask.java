@@ -71,6 +71,8 @@ final class DoctorTask {
         Preflight preflight = new Preflight(configuration, environment);
         List<Finding> findings = new ArrayList<>(configuration.findings());
         findings.addAll(preflight.files());
+        OpenPorts.restApi(configuration).ifPresent(findings::add);
+        OpenPorts.store(configuration).ifPresent(findings::add);
         List<Finding> ports = preflight.ports();
         // An agent at work may be examined, too: the ports are in use by itself.
         if (ports.isEmpty() || !OwnAgent.isAtWork(configuration, time)) {

@@ -4,6 +4,7 @@ import io.tamada.agent.generate.Generator;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.GivenSettings;
+import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.Console;
@@ -39,7 +40,7 @@ record GenerateTask(
                     options.task() == Options.Task.SAMPLE
                             ? generator.sample()
                             : generator.of(options.dsn(), GenerateTask::typedPassword);
-            write(HEAD + ConfigurationPrinter.yaml(document), options.file());
+            write(HEAD + YamlWriter.block(document.root()), options.file());
             return AgentMain.OK;
         } catch (IllegalArgumentException | SQLException e) {
             err.println("tamada: " + String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " "));

@@ -72,10 +72,7 @@ final class LiveSettings {
         if (!unusable.equals(lastUnusable)) {
             lastUnusable = List.copyOf(unusable);
             unusable.forEach(problem ->
-                    LOG.log(
-                            System.Logger.Level.WARNING,
-                            "Dynamic configuration: {0}; the standard value counts instead",
-                            problem));
+                    LOG.log(System.Logger.Level.WARNING, "Dynamic configuration: {0}", problem));
         }
     }
 

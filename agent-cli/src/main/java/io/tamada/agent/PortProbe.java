@@ -15,38 +15,30 @@ final class PortProbe {
 
     private PortProbe() {}
 
-    /// Why it can't; empty when it can.
-    static Optional<String> problem(HostPort address) {
+    /// The reason for each address on which it can't.
+    static List<String> problems(HostPort address) {
         List<String> hosts = address.isWildcard() ? List.of("") : address.hosts();
-        for (String host : hosts) {
-            try {
-                InetSocketAddress here =
-                        host.isEmpty()
-                                ? new InetSocketAddress(address.port())
-                                : new InetSocketAddress(
-                                        InetAddress.getByName(host), address.port());
-                try (ServerSocket probe = new ServerSocket()) {
-                    probe.setReuseAddress(true);
-                    probe.bind(here, 1);
-                }
-            } catch (UnknownHostException e) {
-                return Optional.of(
-                        "the host name '"
-                                + host
-                                + "' is not known; give an address of this machine");
-            } catch (BindException e) {
-                return Optional.of(bindProblem(host, address.port(), e));
-            } catch (IOException | IllegalArgumentException e) {
-                return Optional.of(
-                        "can't listen on '"
-                                + host
-                                + "' port "
-                                + address.port()
-                                + ": "
-                                + e.getMessage());
-            }
+        return hosts.stream().flatMap(host -> problem(host, address.port()).stream()).toList();
+    }
+
+    private static Optional<String> problem(String host, int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(
+                    host.isEmpty()
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(InetAddress.getByName(host), port),
+                    1);
+            return Optional.empty();
+        } catch (UnknownHostException e) {
+            return Optional.of(
+                    "the host name '" + host + "' is not known; give an address of this machine");
+        } catch (BindException e) {
+            return Optional.of(bindProblem(host, port, e));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(
+                    "can't listen on '" + host + "' port " + port + ": " + e.getMessage());
         }
-        return Optional.empty();
     }
 
     private static String bindProblem(String host, int port, BindException e) {

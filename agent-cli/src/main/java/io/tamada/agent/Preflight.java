@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// Looks whether this machine can do what the configuration asks for, before anything is created or
 /// changed.
 ///
-/// Only what would certainly fail later is found here; each finding says what to do.
+/// Only what would certainly fail later is refused; each finding says what to do.
 final class Preflight {
 
     private static final List<String> PROGRAMS =
             List.of("postgres", "pg_ctl", "initdb", "pg_controldata", "pg_basebackup");
+
+    /// The others are only needed to create or repair a data directory.
+    private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
 
     private static final Duration PROGRAM_MAX = Duration.ofSeconds(5);
 
@@ -151,26 +154,26 @@ final class Preflight {
         }
         String directory = text("postgresql", "bin_dir");
         List<String> absent =
-                needed.stream()
-                        .map(program -> {
-                            String renamed = text("postgresql", "bin_name", program);
-                            return renamed == null ? program : renamed;
-                        })
-                        .filter(program -> !found(program, directory))
-                        .toList();
+                needed.stream().filter(program -> !found(nameOf(program), directory)).toList();
         if (absent.isEmpty()) {
             return;
         }
         String where = directory == null || directory.isBlank() ? "PATH" : "'" + directory + "'";
-        refuse(
+        report(
+                absent.stream().anyMatch(ESSENTIAL::contains),
                 "PostgreSQL's programs "
-                        + String.join(", ", absent)
+                        + String.join(", ", absent.stream().map(this::nameOf).toList())
                         + " are not in "
                         + where
                         + "; install PostgreSQL, or set bin_dir to the directory that holds them (Debian:"
                         + " /usr/lib/postgresql/VERSION/bin)",
                 "postgresql",
                 "bin_dir");
+    }
+
+    private String nameOf(String program) {
+        String renamed = text("postgresql", "bin_name", program);
+        return renamed == null ? program : renamed;
     }
 
     private boolean found(String program, @Nullable String directory) {
@@ -191,6 +194,8 @@ final class Preflight {
     private void socketDirectories() {
         String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
         Object given = configuration.document().at(setting);
+        // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
+        boolean certain = given != null || !Files.exists(dataDir().resolve("PG_VERSION"));
         if (given == null) {
             given =
                     configuration
@@ -206,7 +211,8 @@ final class Preflight {
             if (directory.isAbsolute()
                     && Files.isDirectory(directory)
                     && !Files.isWritable(directory)) {
-                refuse(
+                report(
+                        certain,
                         user()
                                 + " can't write into '"
                                 + directory
@@ -218,9 +224,7 @@ final class Preflight {
 
     /// Those that the programs were built with; null when they don't tell.
     private @Nullable String standardSocketDirectories() {
-        String renamed = text("postgresql", "bin_name", "postgres");
-        Optional<Path> server =
-                find(renamed == null ? "postgres" : renamed, text("postgresql", "bin_dir"));
+        Optional<Path> server = find(nameOf("postgres"), text("postgresql", "bin_dir"));
         if (server.isEmpty()) {
             return null;
         }
@@ -259,9 +263,14 @@ final class Preflight {
 
     private void port(String... path) {
         String address = text(path);
-        Optional<HostPort> parsed =
-                address == null ? Optional.empty() : HostPort.parse(address, 5432);
-        parsed.flatMap(PortProbe::problem).ifPresent(problem -> refuse(problem, path));
+        HostPort parsed = address == null ? null : HostPort.parse(address, 5432).orElse(null);
+        if (parsed == null) {
+            return;
+        }
+        List<String> problems = PortProbe.problems(parsed);
+        // PostgreSQL starts as long as it can listen on one of its addresses.
+        boolean none = parsed.isWildcard() || problems.size() == parsed.hosts().size();
+        problems.forEach(problem -> report(none, problem, path));
     }
 
     private Path dataDir() {
@@ -279,9 +288,14 @@ final class Preflight {
     }
 
     private void refuse(String text, String... path) {
+        report(true, text, path);
+    }
+
+    /// @param fatal false for what fails validation, and is a warning at the start
+    private void report(boolean fatal, String text, String... path) {
         findings.add(
                 new Finding(
-                        Finding.Severity.REFUSED,
+                        fatal ? Finding.Severity.REFUSED : Finding.Severity.INVALID,
                         configuration.placeOf(path),
                         String.join(".", path),
                         text));

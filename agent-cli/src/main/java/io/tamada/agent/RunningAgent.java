@@ -174,6 +174,8 @@ final class RunningAgent implements HostProgram {
         }
         TagConflicts.of(next.tags())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
+        OpenPorts.restApi(next)
+                .ifPresent(open -> LOG.log(System.Logger.Level.WARNING, open.toString()));
         live.use(next);
         peers.use(nextPeers);
         agent.reload(live.member(postgresSettings, restSettings));

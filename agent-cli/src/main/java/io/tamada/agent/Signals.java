@@ -1,6 +1,7 @@
 package io.tamada.agent;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
 
@@ -49,7 +50,14 @@ final class Signals {
         Object proxy =
                 Proxy.newProxyInstance(
                         Signals.class.getClassLoader(), new Class<?>[] {handler}, calls);
-        signal.getMethod("handle", signal, handler)
-                .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+        Object which = signal.getConstructor(String.class).newInstance(name);
+        Method handle = signal.getMethod("handle", signal, handler);
+        // The JVM installs no handler for a signal that was ignored at its start, as under nohup.
+        // An ignored INT stays so: it keeps the terminal's Ctrl-C from a background job.
+        if (handle.invoke(null, which, proxy) == handler.getField("SIG_IGN").get(null)
+                && !name.equals("INT")
+                && ProcessState.stopIgnoring((int) signal.getMethod("getNumber").invoke(which))) {
+            handle.invoke(null, which, proxy);
+        }
     }
 }

@@ -2,6 +2,9 @@ package io.tamada.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.Finding;
+import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.ShelfConfiguration;
 import java.io.ByteArrayOutputStream;
@@ -241,5 +244,27 @@ class AgentMainTest {
     void aMissingLogDirectoryIsNamed() throws IOException {
         assertThat(validate(yaml() + "log: {dir: " + directory.resolve("logs") + "}\n"))
                 .contains("log.dir: '");
+    }
+
+    @Test
+    void whatPostgresCanRunWithoutDoesNotStopTheStart() throws IOException {
+        Files.delete(programs.resolve("initdb"));
+        String yaml =
+                yaml().replace("postgresql:\n  listen: ", "postgresql:\n  listen: 192.0.2.77,");
+        Preflight preflight =
+                new Preflight(
+                        new ConfigurationReader(
+                                        ShelfConfiguration.write(directory, yaml),
+                                        Map.of(),
+                                        DcsProviders.visibleTo(getClass().getClassLoader()))
+                                .read(),
+                        Map.of());
+
+        assertThat(preflight.files())
+                .extracting(Finding::severity)
+                .containsExactly(Finding.Severity.INVALID);
+        assertThat(preflight.ports())
+                .extracting(Finding::severity)
+                .containsExactly(Finding.Severity.INVALID);
     }
 }

@@ -31,9 +31,6 @@ final class AgentProcess implements AutoCloseable {
     static AgentProcess start(Path configuration, Path notifySocket) throws IOException {
         List<String> command =
                 List.of(
-                        // A build under `nohup` would pass on that the signal is ignored.
-                        "env",
-                        "--default-signal=HUP",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx96m",
                         "-XX:TieredStopAtLevel=1",

@@ -109,7 +109,7 @@ class LauncherTest {
         Files.writeString(folder.resolve("runtime/bin/java"), "#!/bin/sh\nlocale charmap\n");
         assertThat(arguments("LC_ALL=", "LC_CTYPE=", "LANG=")).isEqualTo("UTF-8\n");
         assertThat(arguments("LC_ALL=", "LC_CTYPE=", "LANG=C")).isEqualTo("UTF-8\n");
-        assertThat(arguments("LC_ALL=C")).isNotEqualTo("UTF-8\n");
+        assertThat(arguments("LC_ALL=C")).isEqualTo("UTF-8\n");
     }
 
     @Test

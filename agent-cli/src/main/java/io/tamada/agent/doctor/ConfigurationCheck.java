@@ -36,6 +36,9 @@ final class ConfigurationCheck implements Check {
                 || finding.text().contains("doesn't fit into ttl")) {
             return "a leader has to be able to try twice within the time that its lease lives";
         }
+        if (finding.text().contains("without authentication")) {
+            return "anyone who reaches the port can move the primary and change the configuration";
+        }
         return switch (finding.severity()) {
             case REFUSED -> "the agent doesn't start with it";
             case INVALID -> "the agent starts, and does something else than what is written";

@@ -79,9 +79,20 @@ public final class AgentLog implements AutoCloseable {
                     line.setLevel(LogLevel.CRITICAL.level());
                     return true;
                 });
-        next.loggers()
-                .forEach((name, level) ->
-                        level(name.equals("patroni") ? OURS : name, level.level()));
+        next.loggers().forEach((name, level) -> level(ourName(name), level.level()));
+    }
+
+    /// The logger that does the work of one of Patroni's modules; any other name as it is.
+    private static String ourName(String name) {
+        return switch (name) {
+            case "patroni" -> OURS;
+            case "patroni.ha" -> OURS + ".ha";
+            case "patroni.api" -> OURS + ".rest";
+            case "patroni.postgresql" -> OURS + ".pg";
+            case "patroni.watchdog" -> OURS + ".pg.guard";
+            case "patroni.__main__", "patroni.config" -> OURS + ".agent";
+            default -> name.replaceFirst("^patroni\\.dcs(\\.[a-z]+)?\\d?$", OURS + ".dcs$1");
+        };
     }
 
     private void level(String name, Level level) {

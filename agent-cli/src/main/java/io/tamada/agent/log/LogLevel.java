@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.logging.Level;
 
@@ -37,10 +38,16 @@ public enum LogLevel {
         return result;
     }
 
-    /// Reads a configured name; INFO for one that is not known.
+    /// Reads a configured name or one of Python's numbers; INFO for anything else.
     static LogLevel named(String name) {
+        if (name.matches("\\d{1,9}")) {
+            return Arrays.stream(values())
+                    .filter(level -> level.number >= Integer.parseInt(name))
+                    .findFirst()
+                    .orElse(CRITICAL);
+        }
         return switch (name.toUpperCase(Locale.ROOT)) {
-            case "DEBUG" -> DEBUG;
+            case "NOTSET", "DEBUG" -> DEBUG;
             case "WARN", "WARNING" -> WARNING;
             case "ERROR" -> ERROR;
             case "FATAL", "CRITICAL" -> CRITICAL;

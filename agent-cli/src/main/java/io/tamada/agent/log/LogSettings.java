@@ -37,6 +37,8 @@ public record LogSettings(
 
     static final String STANDARD_FORMAT = "%(asctime)s %(levelname)s: %(message)s";
 
+    private static final int QUEUE_SIZE_MAX = 1_000_000;
+
     public LogSettings {
         fields = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(fields));
         staticFields = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(staticFields));
@@ -72,7 +74,12 @@ public record LogSettings(
         Map<String, LogLevel> loggers = new LinkedHashMap<>();
         log.section("loggers")
                 .root()
-                .forEach((name, level) -> loggers.put(name, LogLevel.named(String.valueOf(level))));
+                .forEach((name, level) -> {
+                    // A logger without a level of its own inherits its parent's.
+                    if (!String.valueOf(level).matches("(?i)notset|0|null")) {
+                        loggers.put(name, LogLevel.named(String.valueOf(level)));
+                    }
+                });
         Map<String, Object> fixed = new LinkedHashMap<>();
         log.section("static_fields")
                 .root()
@@ -89,13 +96,19 @@ public record LogSettings(
                 fields(format),
                 date.isBlank() ? null : date,
                 fixed,
-                (int) number(log, "max_queue_size", 1000, 1, 1_000_000),
+                queueSize(log),
                 directory.isBlank() ? null : Path.of(directory),
                 (int) number(log, "mode", -1, 0, 511),
-                (int) number(log, "file_num", 4, 0, 10_000),
+                (int) number(log, "file_num", 4, 0, Integer.MAX_VALUE),
                 Values.bytes(log.at("file_size")).orElse(25_000_000),
                 loggers,
                 Values.bool(log.at("deduplicate_heartbeat_logs")).orElse(false));
+    }
+
+    /// Patroni's "no limit" is the largest size here.
+    private static int queueSize(ConfigDocument log) {
+        long given = Values.integer(log.at("max_queue_size")).orElse(1000);
+        return (int) (given <= 0 ? QUEUE_SIZE_MAX : Math.min(given, QUEUE_SIZE_MAX));
     }
 
     private static Map<String, String> fields(@Nullable Object format) {

@@ -90,7 +90,12 @@ final class RotatingFile implements LogSink {
             return;
         }
         close();
-        for (int i = keep; i > 0; i--) {
+        // Only the files before the first free number move, however many may be kept.
+        int free = 1;
+        while (free < keep && Files.exists(numbered(free))) {
+            free++;
+        }
+        for (int i = free; i > 0; i--) {
             Path from = i == 1 ? file : numbered(i - 1);
             if (Files.exists(from)) {
                 Files.move(from, numbered(i), StandardCopyOption.REPLACE_EXISTING);

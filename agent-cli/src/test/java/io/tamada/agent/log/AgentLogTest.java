@@ -120,4 +120,23 @@ class AgentLogTest {
                         "Lock owner: a; I am a",
                         "restarting");
     }
+
+    @Test
+    void loggersTakePatronisNamesAndPythonsLevels() throws IOException {
+        Map<String, Object> loggers =
+                Map.of(
+                        "patroni.postgresql",
+                        10L,
+                        "patroni.dcs.etcd3",
+                        "INFO",
+                        "patroni.api",
+                        "NOTSET");
+        AgentLog log = start(Map.of("level", "ERROR", "loggers", loggers));
+        System.getLogger("io.tamada.pg.X").log(System.Logger.Level.DEBUG, "first");
+        System.getLogger("io.tamada.dcs.etcd.X").log(System.Logger.Level.INFO, "second");
+        System.getLogger("io.tamada.rest.X").log(System.Logger.Level.WARNING, "third");
+
+        assertThat(log.finish()).isTrue();
+        assertThat(written()).contains("first", "second").doesNotContain("third");
+    }
 }
