@@ -3,7 +3,10 @@
 scope: demo
 name: node1
 
-restapi: {listen: '0.0.0.0:8008', connect_address: '10.0.0.1:8008'}
+restapi:
+  listen: 0.0.0.0:8008
+  connect_address: 10.0.0.1:8008
+  authentication: {username: operator, password: change-me}
 
 etcd:
   hosts: ['10.0.0.11:2379', '10.0.0.12:2379', '10.0.0.13:2379']

@@ -3,7 +3,10 @@
 scope: demo
 name: demo-0                  # the pod
 
-restapi: {listen: '0.0.0.0:8008', connect_address: '10.0.0.1:8008'}
+restapi:
+  listen: 0.0.0.0:8008
+  connect_address: 10.0.0.1:8008
+  authentication: {username: operator, password: change-me}
 
 kubernetes:
   namespace: databases

@@ -40,6 +40,12 @@ class ExampleConfigurationsTest {
         assertThat(read(file).findings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @MethodSource("members")
+    void itsRestApiNeedsAPassword(Path file) {
+        assertThat(read(file).basicAuthentication("restapi")).isPresent();
+    }
+
     @Test
     void thereIsOneForEachStore() throws IOException {
         assertThat(members().stream().map(file -> read(file).storeSection()))
