@@ -38,8 +38,8 @@ final class HttpTransport implements AutoCloseable {
 
     static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-    /// An idle connection takes about 4 kB of the agent's small heap.
-    private static final int CONNECTIONS_MAX = 4_096;
+    /// An idle connection takes about 6 kB of the agent's small heap.
+    private static final int CONNECTIONS_MAX = 2_048;
 
     /// What the rest of the process may need, whatever clients take.
     private static final int FILES_KEPT = 1_000;

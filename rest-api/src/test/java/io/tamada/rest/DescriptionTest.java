@@ -46,7 +46,7 @@ class DescriptionTest {
             | Body | 1 MB |
             | Time to send a request, or to read an answer | 10 s |
             | Time that a connection may be idle | 30 s |
-            | Connections | 4096, fewer with a low limit on open files; the longest idle one is closed for a new one |
+            | Connections | 2048, fewer with a low limit on open files; the longest idle one is closed for a new one |
 
             This file is printed from the routes by `DescriptionTest`; a member serves the same as `/openapi.json`.
             """;
