@@ -28,16 +28,14 @@ public record StandbyCluster(
     /// Reads the section; null when it names neither host nor port nor restore command.
     static @Nullable StandbyCluster of(ConfigDocument section) {
         String host = text(section, "host");
-        Object port = section.at("port");
+        String port = text(section, "port");
         String restore = text(section, "restore_command");
         if (host == null && port == null && restore == null) {
             return null;
         }
         return new StandbyCluster(
                 host,
-                port == null || port.toString().isBlank()
-                        ? null
-                        : (int) Values.integer(port).orElse(5432),
+                port == null ? null : (int) Values.integer(port).orElse(5432),
                 text(section, "primary_slot_name"),
                 section.at("create_replica_methods") instanceof List<?> list
                         ? list.stream().map(String::valueOf).toList()
@@ -47,8 +45,10 @@ public record StandbyCluster(
                 text(section, "recovery_min_apply_delay"));
     }
 
+    /// Null for what Patroni takes as not set; templates leave such values in an unused section.
     private static @Nullable String text(ConfigDocument section, String key) {
         Object value = section.at(key);
-        return value == null || value.toString().isBlank() ? null : value.toString();
+        boolean unset = value == null || value.equals(false) || value.equals(0L);
+        return unset || String.valueOf(value).isBlank() ? null : String.valueOf(value);
     }
 }

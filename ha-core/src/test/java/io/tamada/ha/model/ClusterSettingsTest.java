@@ -181,6 +181,10 @@ class ClusterSettingsTest {
         assertThat(with("standby_cluster", Map.of("primary_slot_name", "s")).isStandbyCluster())
                 .isFalse();
         assertThat(with("standby_cluster", Map.of("host", "")).isStandbyCluster()).isFalse();
+        for (Object unset : List.of("", 0, false)) {
+            Map<String, Object> section = Map.of("host", unset, "port", unset);
+            assertThat(with("standby_cluster", section).isStandbyCluster()).isFalse();
+        }
         assertThat(with("standby_cluster", null).isStandbyCluster()).isFalse();
         assertThat(with("standby_cluster", Map.of("restore_command", "cp")).standbyCluster())
                 .isEqualTo(new StandbyCluster(null, null, null, List.of(), "cp", null, null));
