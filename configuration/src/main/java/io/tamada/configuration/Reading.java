@@ -82,7 +82,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
             return replaced("off");
         }
         if (given == null) {
-            return isRestCredential(setting)
+            return setting.name().startsWith("restapi.authentication.")
                     ? invalid("None", "the text None is used, as in Patroni")
                     : accepted(null);
         }
@@ -178,9 +178,9 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
                 && !Values.bool(value).orElse(true);
     }
 
-    /// To drop one of these would leave the REST API without a password.
+    /// To drop one of these would leave the REST API, or requests to it, without a password.
     private static boolean isRestCredential(Setting setting) {
-        return setting.name().startsWith("restapi.authentication.");
+        return setting.name().matches("(restapi|ctl)\\.authentication\\..*");
     }
 
     private static boolean isCredential(Setting setting) {

@@ -38,6 +38,9 @@ public final class YamlReader {
     /// A deeper value is reported at the place of its ancestor. No setting is that deep.
     private static final int PLACES_DEPTH_MAX = 8;
 
+    /// So is every value after this many: places take more memory than the values themselves.
+    private static final int PLACES_MAX = 10_000;
+
     private static final String QUOTES =
             "; a value that begins with one of * & ! % @ ` or contains ': ' or ' #' needs quotes";
 
@@ -271,7 +274,7 @@ public final class YamlReader {
 
     private @Nullable Object child(String name, Event key, Event value) {
         path.add(name);
-        if (path.size() <= PLACES_DEPTH_MAX) {
+        if (path.size() <= PLACES_DEPTH_MAX && limits.values() <= PLACES_MAX) {
             spots.put(
                     List.copyOf(path),
                     new Spot(place(key.getStartMark()), place(value.getStartMark())));

@@ -54,6 +54,7 @@ class InterpreterTest {
                 "restapi.authentication.password  | 12345678.90  | 12345678.9  |",
                 "restapi.authentication.password  | ~            | None        | INVALID",
                 "restapi.authentication.username  | ''           | \"\"        | INVALID",
+                "ctl.authentication.username      | ''           | \"\"        | INVALID",
                 "restapi.auth                     | ''           | \"\"        | REFUSED",
                 "restapi.certfile                 | [a]          | [a]         | REFUSED",
                 "restapi.listen                   | ':::8008'    | [::]:8008   |",
