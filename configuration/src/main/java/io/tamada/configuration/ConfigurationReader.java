@@ -53,14 +53,14 @@ public final class ConfigurationReader {
     public GivenSettings given() {
         Findings findings = new Findings();
         PlacedDocument given =
-                Interpreter.local(catalogue, sources.given(findings), new Findings());
+                Interpreter.local(catalogue, sources.strict().given(findings), new Findings());
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 
     /// The settings in the environment alone, with what is wrong with them.
     public GivenSettings environment() {
         Findings findings = new Findings();
-        PlacedDocument given = sources.environment(findings);
+        PlacedDocument given = sources.strict().environment(findings);
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 

@@ -46,10 +46,16 @@ public final class Environment {
 
     private final Map<String, String> variables;
     private final Catalogue catalogue;
+    private final boolean strict;
     private final Map<String, Setting> known = new TreeMap<>();
 
     /// @param variables the process environment; read once, so that a reload sees the same
     public Environment(Map<String, String> variables, Catalogue catalogue) {
+        this(variables, catalogue, false);
+    }
+
+    private Environment(Map<String, String> variables, Catalogue catalogue, boolean strict) {
+        this.strict = strict;
         this.variables = new TreeMap<>(variables);
         this.catalogue = catalogue;
         for (Setting setting : catalogue.settings()) {
@@ -57,6 +63,12 @@ public final class Environment {
                 known.put(setting.variable(), setting);
             }
         }
+    }
+
+    /// The same variables, of which none is ignored: an operator's command must not silently go to
+    /// the file's cluster instead of the variable's.
+    Environment strict() {
+        return new Environment(variables, catalogue, true);
     }
 
     /// The sections of the stores that there are.
@@ -145,7 +157,7 @@ public final class Environment {
     /// would be unsafe for one that restricts access.
     private @Nullable Object usable(
             String variable, Setting setting, String text, Findings findings) {
-        if (RESTRICTING.contains(setting.name())) {
+        if (strict || RESTRICTING.contains(setting.name())) {
             return value(variable, setting.type(), text, findings);
         }
         Findings problems = new Findings();

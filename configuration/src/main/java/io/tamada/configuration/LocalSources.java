@@ -27,6 +27,11 @@ final class LocalSources {
         this.environment = environment;
     }
 
+    /// The same for tools; see [Environment#strict()].
+    LocalSources strict() {
+        return new LocalSources(file, environment.strict());
+    }
+
     /// The environment alone.
     LocalSources withoutFile() {
         return new LocalSources(null, environment);
