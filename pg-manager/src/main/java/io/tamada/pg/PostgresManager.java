@@ -165,9 +165,7 @@ public final class PostgresManager implements PostgresControl {
         }
         if (seen.running() != null) {
             tasks.seenReady(now);
-        } else if (seen instanceof LocalPostgres.Stopped) {
-            tasks.seenDown(now);
-        }
+        } 
         dataFacts =
                 new DataFacts(
                         location(now),

@@ -177,12 +177,6 @@ final class Tasks {
         }
     }
 
-    /// No server runs: a start that outlasted its task has failed.
-    void seenDown(Site site) {
-        if (memory.toTellWhenReady.getAndSet(null) != null) {
-            startFailed(site);
-        }
-    }
 
     private void settle(Site site) throws InterruptedException {
         Bootstrap.saveBackups(site);

@@ -38,10 +38,10 @@ class FollowerRulesTest {
 
     @Test
     void a_standby_that_does_not_stream_yet_looks_again_soon() {
-        given().postgres(standby(1, 1000, upstreamOf("b"), null))
-                .turn()
-                .holds(Rule.FOLLOWS)
-                .holdsFor(Duration.ofSeconds(1));
+        Given member = given().postgres(standby(1, 1000, upstreamOf("b"), null));
+
+member.turn().holds(Rule.FOLLOWS).holdsFor(Duration.ofMillis(200));
+member.later(Duration.ofSeconds(5)).turn().holdsFor(Duration.ofSeconds(1));
     }
 
     // ---- logical slots

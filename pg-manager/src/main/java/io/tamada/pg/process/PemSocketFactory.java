@@ -26,13 +26,7 @@ public final class PemSocketFactory extends WrappedFactory {
                         file(login, "sslcert", "postgresql.crt"),
                         key(login),
                         login.getProperty("sslpassword"));
-        try {
-            javax.net.ssl.SSLContext context = javax.net.ssl.SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trust(login)}, null);
-            factory = context.getSocketFactory();
-        } catch (java.security.GeneralSecurityException e) {
-            throw new IOException(e);
-        }
+        factory = TlsManagers.context(keys, trust(login)).getSocketFactory();
     }
 
     /// Makes the driver use this factory if the login has a key in PEM form. DER and PKCS #12 are
