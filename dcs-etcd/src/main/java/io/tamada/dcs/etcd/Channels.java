@@ -17,6 +17,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -70,14 +71,24 @@ final class Channels implements AutoCloseable {
 
     /// The connection to a server; made when it is first used.
     ///
-    /// @throws UncheckedIOException when the files for TLS can't be used
+    /// @throws UncheckedIOException when the files for TLS can't be used, or the name is not known
     /// @throws IllegalStateException when closed
-    synchronized ManagedChannel to(Endpoint endpoint) {
+    ManagedChannel to(Endpoint endpoint, Deadline by) throws InterruptedException {
+        ManagedChannel channel = existing(endpoint);
+        return channel != null ? channel : opened(endpoint, endpoint.dialed(by));
+    }
+
+    private synchronized ManagedChannel opened(Endpoint endpoint, Endpoint dialed) {
+        ManagedChannel channel = existing(endpoint);
+        return channel != null ? channel : open.computeIfAbsent(endpoint, _ -> connect(dialed));
+    }
+
+    private synchronized @Nullable ManagedChannel existing(Endpoint endpoint) {
         if (closed) {
             throw new IllegalStateException("this store is closed");
         }
         prune();
-        return open.computeIfAbsent(endpoint, this::connect);
+        return open.get(endpoint);
     }
 
     /// Closes what servers leave behind that aren't known any more, or are reached in another way.
@@ -133,9 +144,10 @@ final class Channels implements AutoCloseable {
     }
 
     /// A server is unreachable. With TLS the channel is replaced, so that the next attempt reports
-    /// the result of a new handshake.
+    /// the result of a new handshake; so is one to an address that may have changed.
     synchronized void unreachable(Endpoint endpoint) {
-        ManagedChannel channel = tls == null ? null : open.remove(endpoint);
+        ManagedChannel channel =
+                tls == null && !endpoint.needsLookup() ? null : open.remove(endpoint);
         if (channel != null) {
             channel.shutdownNow();
         }

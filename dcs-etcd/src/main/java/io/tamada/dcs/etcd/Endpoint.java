@@ -1,7 +1,12 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.dcs.UrlHost;
+import io.tamada.ha.time.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.channels.UnresolvedAddressException;
 
 /// Where an etcd server answers clients.
 record Endpoint(String host, int port) {
@@ -12,7 +17,9 @@ record Endpoint(String host, int port) {
     ///
     /// @throws IllegalArgumentException for anything else
     static Endpoint parse(String text, int standardPort) {
-        return ofUri("etcd://" + text.strip(), standardPort);
+        // As in Patroni, the port of an IPv6 address without brackets follows the last colon.
+        String bracketed = text.strip().replaceFirst("^([^\\[]*:.*[^:]):(\\d+)$", "[$1]:$2");
+        return ofUri("etcd://" + bracketed, standardPort);
     }
 
     /// Reads `http://host:port`, whatever the scheme.
@@ -24,21 +31,34 @@ record Endpoint(String host, int port) {
 
     private static Endpoint ofUri(String uri, int standardPort) {
         try {
-            URI parsed = new URI(uri);
-            if (parsed.getHost() != null && parsed.getPort() != 0 && parsed.getPort() <= 65_535) {
-                String host = parsed.getHost();
-                return new Endpoint(
-                        host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-                        parsed.getPort() < 0 ? standardPort : parsed.getPort());
+            UrlHost place = UrlHost.of(new URI(uri));
+            if (place != null && place.port() != 0 && place.port() <= 65_535) {
+                return new Endpoint(place.host(), place.port() < 0 ? standardPort : place.port());
             }
         } catch (URISyntaxException e) {
             // Said below, in our words.
         }
-        throw new IllegalArgumentException(
-                uri.indexOf('_') < 0
-                        ? "is not host:port"
-                        : "is not host:port, or the host's name has an underscore, which the client"
-                                + " for etcd can't ask: give its address");
+        throw new IllegalArgumentException("is not host:port");
+    }
+
+    /// True for a name with an underscore, which neither gRPC nor the JDK's HTTP client accepts.
+    boolean needsLookup() {
+        return host.contains("_");
+    }
+
+    /// This server as the clients accept it: by its address where [#needsLookup()].
+    ///
+    /// @throws UncheckedIOException when the name is not resolved in time
+    Endpoint dialed(Deadline by) throws InterruptedException {
+        if (!needsLookup()) {
+            return this;
+        }
+        try {
+            URI address = UrlHost.askable(URI.create("etcd://" + this), by.remaining());
+            return ofUri(address.toString(), port);
+        } catch (UnresolvedAddressException e) {
+            throw new UncheckedIOException("the host name is not known", new IOException(e));
+        }
     }
 
     @Override

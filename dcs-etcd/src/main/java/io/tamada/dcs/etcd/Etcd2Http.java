@@ -8,6 +8,7 @@ import io.tamada.dcs.tls.PemTls;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -163,16 +164,24 @@ final class Etcd2Http implements AutoCloseable {
     Etcd2Reply await(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
         List<Endpoint> order = servers.inOrder();
-        return order.isEmpty() || closed.getCount() == 0
-                ? CLOSED
-                : reply(
-                        order.getFirst(),
-                        line.listen(
-                                request(order.getFirst(), new Call("GET", path, query, null)), by));
+        if (order.isEmpty() || closed.getCount() == 0) {
+            return CLOSED;
+        }
+        Endpoint server = order.getFirst();
+        try {
+            Call call = new Call("GET", path, query, null);
+            return reply(server, line.listen(request(server.dialed(by), call), by));
+        } catch (UncheckedIOException e) {
+            return new Etcd2Reply.Silent(server + ": " + e.getMessage(), false);
+        }
     }
 
     private Etcd2Reply once(Endpoint server, Call call, Deadline by) throws InterruptedException {
-        return reply(server, line.send(request(server, call), by));
+        try {
+            return reply(server, line.send(request(server.dialed(by), call), by));
+        } catch (UncheckedIOException e) {
+            return new Etcd2Reply.Silent(server + ": " + e.getMessage(), false);
+        }
     }
 
     private HttpRequest.Builder request(Endpoint server, Call call) {

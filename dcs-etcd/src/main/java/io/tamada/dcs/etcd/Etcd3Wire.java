@@ -138,7 +138,7 @@ final class Etcd3Wire implements AutoCloseable {
         Deadline share = share(by, triesLeft);
         ManagedChannel channel;
         try {
-            channel = channels.to(endpoint);
+            channel = channels.to(endpoint, share);
         } catch (UncheckedIOException e) {
             return new Attempt<>(new Reply.Silent<>(endpoint + ": " + e.getMessage()), true);
         }
@@ -235,7 +235,7 @@ final class Etcd3Wire implements AutoCloseable {
         List<Endpoint> order = servers(by);
         for (int i = 0; i < order.size() && closed.getCount() > 0; i++) {
             try {
-                ManagedChannel channel = channels.to(order.get(i));
+                ManagedChannel channel = channels.to(order.get(i), share(by, order.size() - i));
                 if (isConnected(channel, share(by, order.size() - i))) {
                     return signIn.signed(channel, by);
                 }

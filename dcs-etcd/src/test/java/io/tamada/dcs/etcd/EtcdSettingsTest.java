@@ -20,6 +20,13 @@ class EtcdSettingsTest {
     }
 
     @Test
+    void aHostMayHaveAnUnderscoreOrBeAnIpv6AddressWithoutBrackets() {
+        assertThat(settings(Map.of("hosts", "db_1:1, ::1:2, [::1]:3")).endpoints())
+                .containsExactly(
+                        new Endpoint("db_1", 1), new Endpoint("::1", 2), new Endpoint("::1", 3));
+    }
+
+    @Test
     void serversAreGivenInSeveralWays() {
         assertThat(settings(Map.of("hosts", "a:1, b ,[::1]:3")).endpoints())
                 .containsExactly(
