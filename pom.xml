@@ -47,12 +47,15 @@
     <module>dcs-kubernetes</module>
     <module>rest-api</module>
     <module>citus</module>
+    <module>node</module>
+    <module>client</module>
     <module>testkit-cluster</module>
     <module>agent-cli</module>
     <module>ctl-cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
     <module>harness</module>
+    <module>examples/backends</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>
     <module>examples/cluster-observer</module>
@@ -83,38 +86,27 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <checker-qual.version>3.55.1</checker-qual.version>
-    <commons-codec.version>1.22.0</commons-codec.version>
-    <commons-io.version>2.22.0</commons-io.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
     <consul-client.version>1.12.1</consul-client.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.52.0</errorprone.version>
     <extra-enforcer-rules.version>1.12.1</extra-enforcer-rules.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
     <gson.version>2.15.0</gson.version>
-    <guava.version>33.8.0-jre</guava.version>
-    <jackson2.version>2.23.0</jackson2.version>
-    <jakarta-annotation.version>3.0.0</jakarta-annotation.version>
+    <hikari.version>7.1.0</hikari.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
-    <jna.version>5.19.1</jna.version>
     <jraft.version>1.4.1</jraft.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <kubernetes-client.version>27.0.0</kubernetes-client.version>
     <metrics.version>4.0.2</metrics.version>
-    <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.5</snappy.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
   </properties>
 
   <dependencyManagement>
@@ -176,6 +168,12 @@
         <version>${slf4j.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikari.version}</version>
+      </dependency>
+
       <!-- The stores' clients. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
@@ -212,6 +210,11 @@
           <exclusion>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-grpc</artifactId>
+          </exclusion>
+          <!-- dcs-etcd uses the shaded transport. -->
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-netty</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -259,100 +262,6 @@
         </exclusions>
       </dependency>
 
-      <!-- Versions under which all the stores' clients live on one class path. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-bom</artifactId>
-        <version>${protobuf.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson2.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper</artifactId>
-        <version>${zookeeper.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper-jute</artifactId>
-        <version>${zookeeper.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.okhttp3</groupId>
-        <artifactId>okhttp-jvm</artifactId>
-        <version>${okhttp.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.okhttp3</groupId>
-        <artifactId>okhttp</artifactId>
-        <version>${okhttp.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.okhttp3</groupId>
-        <artifactId>logging-interceptor</artifactId>
-        <version>${okhttp.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>commons-codec</groupId>
-        <artifactId>commons-codec</artifactId>
-        <version>${commons-codec.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>commons-io</groupId>
-        <artifactId>commons-io</artifactId>
-        <version>${commons-io.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-lang3</artifactId>
-        <version>${commons-lang3.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>jakarta.annotation</groupId>
-        <artifactId>jakarta.annotation-api</artifactId>
-        <version>${jakarta-annotation.version}</version>
-      </dependency>
       <dependency>
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>

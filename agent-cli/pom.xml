@@ -12,7 +12,7 @@
   <artifactId>tamada-agent-cli</artifactId>
 
   <name>Tamada agent</name>
-  <description>`tamada`: reads the configuration and runs the engine with one store, the PostgreSQL manager and the REST API</description>
+  <description>`tamada`: a node with a command line, a log and signal handling</description>
 
   <properties>
     <module.name>io.tamada.agent</module.name>
@@ -21,27 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-ha-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-dcs-support</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-configuration</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-citus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-pg-manager</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-rest-api</artifactId>
+      <artifactId>tamada-node</artifactId>
     </dependency>
     <!-- Backends are found by ServiceLoader and never named in code; optional, because users of this artifact choose theirs. -->
     <dependency>
@@ -86,4 +66,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- For `java -jar` in the distribution's lib directory. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <mainClass>io.tamada.agent.AgentMain</mainClass>
+              <addClasspath>true</addClasspath>
+            </manifest>
+            <manifestEntries>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

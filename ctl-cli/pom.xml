@@ -21,15 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-ha-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-dcs-support</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-configuration</artifactId>
+      <artifactId>tamada-client</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -88,4 +80,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- For `java -jar` in the distribution's lib directory. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <mainClass>io.tamada.ctl.CtlMain</mainClass>
+              <addClasspath>true</addClasspath>
+            </manifest>
+            <manifestEntries>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -28,6 +28,11 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
+    <!-- With a Netty of its own, so that the application's version of Netty does not matter. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>

@@ -101,6 +101,9 @@ require_maven() {
 require_compiler() {
     command -v "${CC:-cc}" >/dev/null || { install gcc libc6-dev && command -v "${CC:-cc}" >/dev/null; } ||
         fail "a C compiler is missing. Install one (Debian, Ubuntu: apt install gcc libc6-dev), or set CC to it."
+    # Optional: with it the jar gets a lease guard for aarch64 too.
+    [ "$(uname -m)" != x86_64 ] || command -v aarch64-linux-gnu-gcc >/dev/null ||
+        install gcc-aarch64-linux-gnu libc6-dev-arm64-cross || true
 }
 
 # Puts the newest PostgreSQL's programs (initdb, postgres, pg_rewind, …) on the PATH.

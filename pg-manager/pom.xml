@@ -66,6 +66,7 @@
               <arguments>
                 <argument>${project.basedir}/src/main/c/build</argument>
                 <argument>${project.build.directory}/native/lease-guard</argument>
+                <argument>${project.build.outputDirectory}/io/tamada/pg/guard</argument>
               </arguments>
             </configuration>
           </execution>

@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-rest-api</artifactId>
+      <artifactId>tamada-node</artifactId>
     </dependency>
     <!-- JUnit and AssertJ come with the test kit. -->
     <dependency>

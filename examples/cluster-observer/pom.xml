@@ -30,13 +30,7 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-ha-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <version>42.7.14</version>
-      <scope>runtime</scope>
+      <artifactId>tamada-client</artifactId>
     </dependency>
     <!-- The store that the cluster uses; another one's artifact for another store. -->
     <dependency>

@@ -30,15 +30,7 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-ha-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-pg-manager</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-rest-api</artifactId>
+      <artifactId>tamada-node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

@@ -1,6 +1,6 @@
 /// PostgreSQL on this machine under the engine's orders: processes, files, replication, clone,
 /// rewind.
-// The agent is built later, so that the compiler doesn't know it yet.
+// The node module is built later, so that the compiler doesn't know it yet.
 @SuppressWarnings("module")
 module io.tamada.pg {
     requires transitive io.tamada.ha;
@@ -13,8 +13,8 @@ module io.tamada.pg {
 
     exports io.tamada.pg;
     exports io.tamada.pg.guard;
-    // The driver makes its sockets by class name; the agent's doctor runs PostgreSQL's programs.
+    // The driver makes its sockets by class name; the node's doctor runs PostgreSQL's programs.
     exports io.tamada.pg.process to
-            io.tamada.agent,
+            io.tamada.node,
             org.postgresql.jdbc;
 }

@@ -2,7 +2,7 @@
 module io.tamada.testkit.cluster {
     requires io.tamada.dcs;
     requires io.tamada.pg;
-    requires io.tamada.rest;
+    requires io.tamada.node;
     requires io.tamada.testkit;
     requires static org.jspecify;
     requires transitive io.tamada.ha;

@@ -1,5 +1,4 @@
-/// Only for the module path; the class path needs none. The driver is found there, too.
+/// Only for the module path; the class path needs none.
 module example.observer {
-    requires io.tamada.ha;
-    requires java.sql;
+    requires io.tamada.client;
 }

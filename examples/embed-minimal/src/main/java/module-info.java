@@ -1,5 +1,4 @@
 /// Only for the module path; the class path needs none.
 module example.embed {
-    requires io.tamada.pg;
-    requires io.tamada.rest;
+    requires io.tamada.node;
 }

@@ -1,32 +1,22 @@
 package io.tamada.agent;
 
-import io.tamada.agent.doctor.LinuxMachine;
-import io.tamada.agent.log.AgentLog;
-import io.tamada.agent.log.JournalFile;
-import io.tamada.agent.log.JournalSettings;
-import io.tamada.agent.log.LogLevel;
-import io.tamada.agent.log.LogSettings;
-import io.tamada.agent.log.Redactor;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.ConfigurationReference;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
-import io.tamada.ha.JournalSink;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.time.SystemTime;
+import io.tamada.node.DoctorReport;
+import io.tamada.node.NodeChecks;
+import io.tamada.node.NodeException;
+import io.tamada.node.TamadaNode;
 import io.tamada.rest.ProductVersion;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.logging.Logger;
 
 /// The program `tamada`.
 public final class AgentMain {
@@ -94,14 +84,7 @@ public final class AgentMain {
             }
             case SAMPLE, GENERATE ->
                     new GenerateTask(out, err, environment, providers()).run(options);
-            case DOCTOR ->
-                    new DoctorTask(
-                                    out,
-                                    environment,
-                                    providers(),
-                                    new LinuxMachine(),
-                                    new SystemTime())
-                            .run(options);
+            case DOCTOR -> doctor(options);
             case DESCRIBE -> {
                 out.print(ConfigurationReference.markdown(providers()));
                 yield OK;
@@ -121,14 +104,8 @@ public final class AgentMain {
 
     private int validate(Options options) {
         LocalConfiguration configuration = reader(options).read();
-        List<Finding> findings = new ArrayList<>(configuration.findings());
-        if (!configuration.isRefused()) {
-            Preflight preflight = new Preflight(configuration, environment);
-            findings.addAll(preflight.files());
-            if (!options.ignoreListenPort()) {
-                findings.addAll(preflight.ports());
-            }
-        }
+        List<Finding> findings =
+                NodeChecks.validate(configuration, environment, !options.ignoreListenPort());
         findings.forEach(finding ->
                 err.println((finding.severity() == Severity.NOTICE ? "warning: " : "") + finding));
         if (findings.stream().anyMatch(f -> f.severity() != Severity.NOTICE)) {
@@ -140,114 +117,58 @@ public final class AgentMain {
         return OK;
     }
 
-    private int start(Options options) {
-        DcsProviders providers = providers();
-        ConfigurationReader reader =
-                new ConfigurationReader(options.file(), environment, providers);
-        LocalConfiguration configuration = reader.read();
-        List<Finding> findings = new ArrayList<>(configuration.findings());
-        if (!configuration.isRefused()) {
-            Optional<String> wrongUser = Preflight.wrongUser();
-            if (wrongUser.isPresent()) {
-                return refused(wrongUser.get());
-            }
-            Preflight preflight = new Preflight(configuration, environment);
-            findings.addAll(preflight.files());
-            findings.addAll(preflight.ports());
-        }
-        List<Finding> refusals = refusals(findings);
-        if (!refusals.isEmpty()) {
-            String more =
-                    refusals.size() == 1
-                            ? ""
-                            : " (and "
-                                    + (refusals.size() - 1)
-                                    + " more: tamada --validate-config tells all)";
-            return refused(refusals.getFirst() + more);
-        }
-        Redactor redactor = new Redactor(configuration.secrets());
-        try (AgentLog log = AgentLog.start(logSettings(configuration), redactor, err)) {
-            OpenPorts.restApi(configuration).ifPresent(findings::add);
-            findings.forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding.toString()));
-            AgentWiring wiring = new AgentWiring(reader, providers, configuration);
-            int code = runMember(wiring, configuration, log, redactor);
-            return !log.finish() && code == OK ? LOG_INCOMPLETE : code;
-        } catch (IOException e) {
-            return refused("log.dir: the log can't be written: " + e);
-        } catch (CannotStart e) {
-            return refused(
-                    redactor.redacted(
-                            String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " ")));
+    private int doctor(Options options) {
+        try {
+            DoctorReport report =
+                    NodeChecks.diagnose(reader(options).read(), environment, providers());
+            out.print(options.json() ? report.json() : report.text());
+            return report.exitCode();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return REFUSED;
         }
     }
 
-    private int runMember(
-            AgentWiring wiring, LocalConfiguration configuration, AgentLog log, Redactor redactor)
-            throws CannotStart, InterruptedException {
-        JournalSettings settings =
-                JournalSettings.of(configuration.document(), configuration.name().value());
-        Path path = settings.file();
-        if (path == null) {
-            return runMember(wiring, configuration, log, JournalSink.NONE, _ -> {});
-        }
-        try (JournalFile journal = JournalFile.start(path, settings, redactor)) {
-            return runMember(wiring, configuration, log, journal, journal::redact);
+    private int start(Options options) {
+        Path file = options.file();
+        try (AgentHost host = new AgentHost(err, environment)) {
+            TamadaNode node =
+                    (file == null ? TamadaNode.builder() : TamadaNode.fromConfig(file))
+                            .environment(environment)
+                            .host(host)
+                            .start();
+            if (!Signals.handle(signal -> stop(node, signal), () -> reload(node))) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "This JVM hands no signals over: TERM ends the agent at once");
+            }
+            host.signalsAreHandled();
+            int code = node.awaitTermination();
+            return !host.finishLog() && code == OK ? LOG_INCOMPLETE : code;
+        } catch (NodeException e) {
+            return refused(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return REFUSED;
         }
     }
 
-    private int runMember(
-            AgentWiring wiring,
-            LocalConfiguration configuration,
-            AgentLog log,
-            JournalSink journal,
-            Consumer<Redactor> secrets)
-            throws CannotStart, InterruptedException {
-        TagConflicts.of(configuration.tags())
-                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
-        ServiceNotice notice = new ServiceNotice(environment.get("NOTIFY_SOCKET"));
-        RunningAgent running =
-                wiring.start(
-                        notice,
-                        journal,
-                        log,
-                        next -> {
-                            Redactor redactor = new Redactor(next.secrets());
-                            log.configure(logSettings(next), redactor);
-                            secrets.accept(redactor);
-                        });
-        if (!Signals.handle(signal -> running.stop("signal " + signal), running::reload)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "This JVM hands no signals over: TERM ends the agent at once");
-        }
-        int code = running.await();
-        if (running.hasTwin()) {
-            Logger.getLogger(AgentMain.class.getName())
-                    .log(
-                            LogLevel.CRITICAL.level(),
-                            "Can''t start; there is already a node named ''{0}'' running",
-                            configuration.name());
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "Give this member another name, or stop the other one");
-        }
-        return code;
+    private static void stop(TamadaNode node, String signal) {
+        LOG.log(System.Logger.Level.INFO, "Stopping: signal {0}", signal);
+        node.stop();
     }
 
-    private static LogSettings logSettings(LocalConfiguration configuration) {
-        return LogSettings.of(configuration.document().section("log"));
+    private static void reload(TamadaNode node) {
+        try {
+            node.reload();
+        } catch (NodeException e) {
+            // The node has logged it, and goes on with the old configuration.
+        }
     }
 
     private int refused(String why) {
         err.println("tamada: " + why);
         return REFUSED;
-    }
-
-    private static List<Finding> refusals(List<Finding> findings) {
-        return findings.stream().filter(f -> f.severity() == Severity.REFUSED).toList();
     }
 
     static String version() {

@@ -1,12 +1,12 @@
 package io.tamada.agent;
 
-import io.tamada.agent.generate.Generator;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.node.generate.Generator;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -15,8 +15,7 @@ final class Signals {
 
     private Signals() {}
 
-    /// Calls these from a thread of the JVM's own whenever a signal arrives; they must return at
-    /// once.
+    /// Calls these from a thread of the JVM's own whenever a signal arrives.
     ///
     /// @param stop gets the signal's name
     /// @return false when this JVM can't: signals then do what they do by default

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.node.NodeChecks;
 import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.ShelfConfiguration;
 import java.io.ByteArrayOutputStream;
@@ -251,20 +253,15 @@ class AgentMainTest {
         Files.delete(programs.resolve("initdb"));
         String yaml =
                 yaml().replace("postgresql:\n  listen: ", "postgresql:\n  listen: 192.0.2.77,");
-        Preflight preflight =
-                new Preflight(
-                        new ConfigurationReader(
-                                        ShelfConfiguration.write(directory, yaml),
-                                        Map.of(),
-                                        DcsProviders.visibleTo(getClass().getClassLoader()))
-                                .read(),
-                        Map.of());
+        LocalConfiguration configuration =
+                new ConfigurationReader(
+                                ShelfConfiguration.write(directory, yaml),
+                                Map.of(),
+                                DcsProviders.visibleTo(getClass().getClassLoader()))
+                        .read();
 
-        assertThat(preflight.files())
+        assertThat(NodeChecks.validate(configuration, Map.of(), true))
                 .extracting(Finding::severity)
-                .containsExactly(Finding.Severity.INVALID);
-        assertThat(preflight.ports())
-                .extracting(Finding::severity)
-                .containsExactly(Finding.Severity.INVALID);
+                .containsExactly(Finding.Severity.INVALID, Finding.Severity.INVALID);
     }
 }

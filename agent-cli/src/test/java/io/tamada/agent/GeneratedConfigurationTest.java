@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.server.PlainServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

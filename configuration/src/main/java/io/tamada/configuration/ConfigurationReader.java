@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsProviders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the local configuration, at start and again at each reload.
@@ -19,9 +20,26 @@ public final class ConfigurationReader {
     /// @param file a file or a directory; null for the environment alone
     public ConfigurationReader(
             @Nullable Path file, Map<String, String> environment, DcsProviders providers) {
+        this(file, null, environment, providers);
+    }
+
+    /// A reader of settings that a program gives: the same tree as in a file, asked for at each
+    /// read.
+    public static ConfigurationReader of(
+            Supplier<Map<String, ?>> settings,
+            Map<String, String> environment,
+            DcsProviders providers) {
+        return new ConfigurationReader(null, settings, environment, providers);
+    }
+
+    private ConfigurationReader(
+            @Nullable Path file,
+            @Nullable Supplier<Map<String, ?>> settings,
+            Map<String, String> environment,
+            DcsProviders providers) {
         this.providers = providers;
         this.catalogue = LocalConfiguration.catalogueFor(providers);
-        this.sources = new LocalSources(file, new Environment(environment, catalogue));
+        this.sources = new LocalSources(file, new Environment(environment, catalogue), settings);
         this.absentFile = file != null && Files.notExists(file) ? file : null;
     }
 

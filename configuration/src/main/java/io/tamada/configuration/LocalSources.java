@@ -8,9 +8,15 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +26,26 @@ final class LocalSources {
 
     private final @Nullable Path file;
     private final Environment environment;
+    private final @Nullable Supplier<Map<String, ?>> settings;
 
     /// @param file a file or a directory; null for the environment alone
     LocalSources(@Nullable Path file, Environment environment) {
+        this(file, environment, null);
+    }
+
+    /// @param settings given by a program, in place of a file
+    LocalSources(
+            @Nullable Path file,
+            Environment environment,
+            @Nullable Supplier<Map<String, ?>> settings) {
+        this.settings = settings;
         this.file = file;
         this.environment = environment;
     }
 
     /// The same for tools; see [Environment#strict()].
     LocalSources strict() {
-        return new LocalSources(file, environment.strict());
+        return new LocalSources(file, environment.strict(), settings);
     }
 
     /// The environment alone.
@@ -52,8 +68,14 @@ final class LocalSources {
     }
 
     private PlacedDocument asWritten(Findings findings) {
-        if (file != null) {
-            PlacedDocument own = files(file, findings);
+        if (file != null || settings != null) {
+            PlacedDocument own =
+                    file != null
+                            ? files(file, findings)
+                            : YamlReader.mapping(
+                                    "settings",
+                                    YamlWriter.block(plain(Objects.requireNonNull(settings).get())),
+                                    findings);
             PlacedDocument over = environment.settings(own.document(), findings);
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
@@ -64,6 +86,26 @@ final class LocalSources {
                         document.get().getValue(),
                         findings)
                 : environment(findings);
+    }
+
+    /// A duration is whole seconds; what YAML has no type for, such as a path, is its text.
+    private static @Nullable Object plain(@Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> {
+                Map<String, @Nullable Object> copy = new LinkedHashMap<>();
+                map.forEach((key, item) -> copy.put(String.valueOf(key), plain(item)));
+                yield copy;
+            }
+            case Collection<?> items -> {
+                List<@Nullable Object> copy = new ArrayList<>();
+                items.forEach(item -> copy.add(plain(item)));
+                yield copy;
+            }
+            case Duration duration -> duration.toSeconds();
+            case Number _, Boolean _ -> value;
+            case null -> null;
+            default -> value.toString();
+        };
     }
 
     private String emptiness() {

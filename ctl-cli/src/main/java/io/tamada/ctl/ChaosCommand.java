@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.ConfigDocument;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +80,7 @@ final class ChaosCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, null);
+        ClusterDcs target = ctl.open(cluster, null);
         GroupView view = target.look();
         var config = view.view().config();
         if (config == null || !"allowed".equals(config.value().at("chaos"))) {
@@ -111,7 +115,7 @@ final class ChaosCommand extends CtlCommand {
                 promises(
                         results, evidence.overlap(), view.settings().replication().isSynchronous());
         if (format.isPretty()) {
-            console().print(Verdict.text(promises, Paint.of(ctl.world())));
+            console().print(VerdictText.text(promises, Paint.of(ctl.world())));
         }
         kept = promises.stream().noneMatch(Verdict::isProblem);
         return Outcome.DONE;

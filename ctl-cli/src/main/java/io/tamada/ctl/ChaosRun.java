@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.MemberStatus;
@@ -42,7 +46,7 @@ final class ChaosRun implements AutoCloseable {
             @Nullable Duration whole) {}
 
     private final Ctl ctl;
-    private final Cluster cluster;
+    private final ClusterDcs cluster;
     private final SqlClient client;
     private final TimeSource time;
     private final List<ChaosWriter> writers = new ArrayList<>();
@@ -50,7 +54,7 @@ final class ChaosRun implements AutoCloseable {
     private long lostBefore;
 
     /// Makes the table and begins to write.
-    ChaosRun(Ctl ctl, Cluster cluster, SqlClient client) {
+    ChaosRun(Ctl ctl, ClusterDcs cluster, SqlClient client) {
         this.ctl = ctl;
         this.cluster = cluster;
         this.client = client;

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.HostPort;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

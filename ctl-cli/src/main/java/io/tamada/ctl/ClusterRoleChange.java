@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.RestReply;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -22,7 +26,7 @@ record ClusterRoleChange(Ctl ctl, boolean demote, @Nullable Map<String, Object> 
     private static final int POLLS_MAX = 900;
 
     Outcome make(@Nullable String name, boolean force) {
-        Cluster cluster = ctl.open(name, null);
+        ClusterDcs cluster = ctl.open(name, null);
         GroupView view = cluster.look();
         MemberStatus leader = view.leader();
         if (leader == null) {
@@ -53,7 +57,7 @@ record ClusterRoleChange(Ctl ctl, boolean demote, @Nullable Map<String, Object> 
         return await(cluster, leader.name());
     }
 
-    private Outcome await(Cluster cluster, MemberName old) {
+    private Outcome await(ClusterDcs cluster, MemberName old) {
         for (int poll = 0; poll < POLLS_MAX && ctl.world().pauses().pause(POLL); poll++) {
             GroupView view = cluster.look();
             MemberStatus leader = view.leader();
@@ -63,7 +67,7 @@ record ClusterRoleChange(Ctl ctl, boolean demote, @Nullable Map<String, Object> 
             if (leader != null && isWanted(leader) && leader.isRunning() && settled) {
                 ctl.console()
                         .line(
-                                "%s Cluster %s is %s"
+                                "%s ClusterDcs %s is %s"
                                         .formatted(
                                                 now(),
                                                 cluster.name(),

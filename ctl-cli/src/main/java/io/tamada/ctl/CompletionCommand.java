@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine;

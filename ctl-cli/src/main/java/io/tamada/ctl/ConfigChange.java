@@ -2,7 +2,7 @@ package io.tamada.ctl;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import io.tamada.ha.model.ClusterSettings;
+import io.tamada.client.internal.ConfigEdit;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,10 +30,7 @@ record ConfigChange(ConfigDocument before, ConfigDocument after) {
 
     /// What members will not understand of the new one and did understand, or did not have, before.
     List<String> warnings() {
-        List<String> known = ClusterSettings.of(before).problems();
-        return ClusterSettings.of(after).problems().stream()
-                .filter(p -> !known.contains(p))
-                .toList();
+        return ConfigEdit.newProblems(before, after);
     }
 
     /// Sets a value at a dotted path; null deletes it, and with it parents that become empty.

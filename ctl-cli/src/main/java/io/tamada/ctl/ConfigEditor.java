@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientException;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,7 @@ record ConfigEditor(Ctl ctl) {
         ConfigDocument after;
         try {
             after = YamlText.parseMapping(ConfigSource.text(file), file.toString());
-        } catch (CtlError e) {
+        } catch (ClientException e) {
             throw new CtlError(
                     "%s. Nothing was changed; your text is kept: correct it and give it with --replace %s"
                             .formatted(e.getMessage(), file));

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,18 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClientSettings;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.DcsUrl;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.MemberApi;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a command works with: the machine, the options before its name, and what follows from both,
@@ -15,8 +24,8 @@ final class Ctl implements AutoCloseable {
 
     private final World world;
     private final GlobalOptions options;
-    private final List<Cluster> opened = new ArrayList<>();
-    private @Nullable CtlSettings settings;
+    private final List<ClusterDcs> opened = new ArrayList<>();
+    private @Nullable ClientSettings settings;
     private @Nullable DcsProviders providers;
     private @Nullable HttpMemberApi api;
 
@@ -41,7 +50,7 @@ final class Ctl implements AutoCloseable {
         return new Dialogue(world.console());
     }
 
-    CtlSettings settings() {
+    ClientSettings settings() {
         if (settings == null) {
             ConfigDocument document =
                     new ConfigSource(world.environment(), world.home(), providers())
@@ -55,8 +64,8 @@ final class Ctl implements AutoCloseable {
             }
             settings =
                     url == null
-                            ? new CtlSettings(document, null)
-                            : new CtlSettings(withStore(document, url), store(url).section());
+                            ? new ClientSettings(document, null)
+                            : new ClientSettings(withStore(document, url), store(url).section());
         }
         return settings;
     }
@@ -81,7 +90,9 @@ final class Ctl implements AutoCloseable {
         if (api == null) {
             api =
                     new HttpMemberApi(
-                            settings().restAccess(options.insecure), console(), world.time());
+                            settings().restAccess(options.insecure),
+                            new ConsoleProgress(console(), () -> ""),
+                            world.time());
         }
         return api;
     }
@@ -100,16 +111,44 @@ final class Ctl implements AutoCloseable {
     }
 
     /// Opens a cluster; it is closed with this.
-    Cluster open(@Nullable String name, @Nullable Integer group) {
-        Cluster cluster =
-                new Cluster(clusterName(name), group, settings(), providers(), world.time());
+    ClusterDcs open(@Nullable String name, @Nullable Integer group) {
+        ClusterDcs cluster =
+                new ClusterDcs(clusterName(name), group, settings(), providers(), world.time());
         opened.add(cluster);
         return cluster;
     }
 
+    /// For operations on this cluster.
+    ClusterAccess access(ClusterDcs cluster) {
+        return access(cluster, () -> "");
+    }
+
+    /// The same, with the time before each line of progress.
+    ClusterAccess timedAccess(ClusterDcs cluster) {
+        return access(cluster, () -> now() + " ");
+    }
+
+    private ClusterAccess access(ClusterDcs cluster, Supplier<String> prefix) {
+        return new ClusterAccess(
+                cluster,
+                api(),
+                world.time(),
+                world.pauses(),
+                new ConsoleProgress(console(), prefix));
+    }
+
+    String now() {
+        return Moments.precise(world.time().wall(), world.zone());
+    }
+
+    /// Opens the named Citus group, else the configured one.
+    ClusterDcs openGroup(@Nullable String name, @Nullable Integer group) {
+        return open(name, group == null ? settings().citusGroup() : group);
+    }
+
     /// Shows the members of a cluster, as most dialogues begin with.
-    void showMembers(Cluster cluster, List<GroupView> groups) {
-        MemberTable table = cluster.table(groups, world.zone());
+    void showMembers(ClusterDcs cluster, List<GroupView> groups) {
+        MemberTable table = MemberTable.of(cluster, groups, world.zone());
         console()
                 .print(
                         OutputFormat.PRETTY.render(
@@ -118,12 +157,19 @@ final class Ctl implements AutoCloseable {
     }
 
     int exitCode(Outcome outcome) {
-        return options.strictExit ? outcome.strictCode() : 0;
+        // Scripts written for Patroni expect 0 whenever a request could be made.
+        return !options.strictExit
+                ? 0
+                : switch (outcome) {
+                    case DONE, ACCEPTED -> 0;
+                    case REFUSED -> 3;
+                    case UNKNOWN -> 4;
+                };
     }
 
     @Override
     public void close() {
-        opened.forEach(Cluster::close);
+        opened.forEach(ClusterDcs::close);
         if (api != null) {
             api.close();
         }

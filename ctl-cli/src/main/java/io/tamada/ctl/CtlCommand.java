@@ -1,13 +1,11 @@
 package io.tamada.ctl;
 
-import java.time.Duration;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 
 /// What all commands have in common.
 abstract class CtlCommand implements Callable<Integer> {
-
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
     final Ctl ctl;
 
@@ -34,21 +32,11 @@ abstract class CtlCommand implements Callable<Integer> {
         return ctl.console();
     }
 
-    /// Looks every second until something is so, at most so often, or until the user leaves.
-    ///
-    /// @param what is said meanwhile on a terminal
-    final void await(String what, int looksMax, BooleanSupplier isSo) {
-        for (int i = 0; i < looksMax && !isSo.getAsBoolean(); i++) {
-            console().progress(what);
-            if (!ctl.world().pauses().pause(LOOK_EVERY)) {
-                break;
-            }
+    /// Prints a result's message, if it has one.
+    final Outcome report(OperationResult result) {
+        if (!result.message().isEmpty()) {
+            console().line(result.message());
         }
-        console().progress("");
-    }
-
-    /// Now, as lines about requests begin.
-    final String now() {
-        return Moments.precise(ctl.world().time().wall(), ctl.world().zone());
+        return result.outcome();
     }
 }

@@ -1,8 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientException;
+
 /// Ends a command: one line for the operator, which says what is wrong and what to try, and exit
 /// code 1.
-final class CtlError extends RuntimeException {
+final class CtlError extends ClientException {
     private static final long serialVersionUID = 1L;
 
     CtlError(String message) {

@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientException;
+import io.tamada.client.internal.Pauses;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -56,7 +58,7 @@ public final class CtlMain implements Runnable {
                         home(System.getenv()),
                         new SystemTime.Brief(),
                         ZoneId.systemDefault(),
-                        World.Pauses::inRealTime,
+                        Pauses::inRealTime,
                         CtlMain.class.getClassLoader());
         int code = run(world, args);
         System.out.flush();
@@ -123,8 +125,8 @@ public final class CtlMain implements Runnable {
     private static int failed(Console console, Exception e) {
         console.progress("");
         switch (e) {
-            case CtlError error -> console.complain("Error: " + error.getMessage());
-            case CtlError.Aborted _ -> console.complain("Aborted!");
+            case CtlError.Aborted _, ClientException.Interrupted _ -> console.complain("Aborted!");
+            case ClientException error -> console.complain("Error: " + error.getMessage());
             case CtlError.Unread _ -> {}
             default -> {
                 ToolLog.unexpected(e);

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,11 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.Examination;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.ha.model.Initialization;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +48,7 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         Duration took = target.readTakes();
         List<Verdict> found = new ArrayList<>();
         for (GroupView view : target.lookAtAll()) {
@@ -62,14 +68,14 @@ final class DoctorCommand extends CtlCommand {
                             .verdicts());
         }
         found.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
-        console().print(json ? Verdict.json(found) : text(found));
+        console().print(json ? VerdictText.json(found) : text(found));
         return Outcome.DONE;
     }
 
     private String text(List<Verdict> found) {
         long problems = found.stream().filter(Verdict::isProblem).count();
         long warnings = found.stream().filter(v -> !v.isOk()).count() - problems;
-        return Verdict.text(found, Paint.of(ctl.world()))
+        return VerdictText.text(found, Paint.of(ctl.world()))
                 + (problems + warnings == 0
                         ? "All is well\n"
                         : "Problems: %d, warnings: %d%n".formatted(problems, warnings));

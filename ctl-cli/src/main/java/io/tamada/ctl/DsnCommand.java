@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.HostPort;
 import io.tamada.ha.model.MemberStatus;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

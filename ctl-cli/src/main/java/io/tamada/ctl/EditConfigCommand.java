@@ -1,8 +1,9 @@
 package io.tamada.ctl;
 
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.WriteResult;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.ConfigEdit;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
 import java.nio.file.Path;
@@ -75,11 +76,9 @@ final class EditConfigCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group == null ? ctl.settings().citusGroup() : group);
-        Versioned<ConfigDocument> stored = target.look().view().config();
-        if (stored == null) {
-            throw new CtlError("The config key does not exist in the cluster " + target.name());
-        }
+        ClusterDcs target = ctl.openGroup(cluster, group);
+        ConfigEdit edit = new ConfigEdit(target);
+        Versioned<ConfigDocument> stored = edit.read();
         ConfigDocument before = stored.value();
         boolean fromEditor =
                 apply == null && replace == null && settings.isEmpty() && parameters.isEmpty();
@@ -106,25 +105,11 @@ final class EditConfigCommand extends CtlCommand {
         if (!force && !ctl.dialogue().confirm("Apply these changes?")) {
             return Outcome.DONE;
         }
-        return written(
-                target.write(new DcsEntry.Config(after), Precondition.at(stored.revision())));
-    }
-
-    private Outcome written(WriteResult result) {
-        return switch (result) {
-            case WriteResult.Applied _ -> {
-                console().line("Configuration changed");
-                yield Outcome.DONE;
-            }
-            case WriteResult.Refused(String reason) ->
-                    throw new CtlError(
-                            "Config modification aborted due to concurrent changes (%s)"
-                                    .formatted(reason));
-            case WriteResult.Unknown(String problem) ->
-                    throw new CtlError(
-                            "The store did not confirm the change (%s): look with 'show-config' whether it was made"
-                                    .formatted(problem));
-        };
+        OperationResult result = edit.write(stored, after);
+        if (!result.isSuccess()) {
+            throw new CtlError(result.message());
+        }
+        return report(result);
     }
 
     private @Nullable ConfigDocument file(@Nullable String name) {

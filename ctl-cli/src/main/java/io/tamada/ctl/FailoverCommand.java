@@ -1,10 +1,9 @@
 package io.tamada.ctl;
 
-import io.tamada.ha.model.FailoverRequest;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,8 +44,8 @@ final class FailoverCommand extends CtlCommand {
     @Override
     Outcome act() {
         RoleTransfer transfer = RoleTransfer.begin(ctl, "failover", cluster, group, force);
-        String to = transfer.candidate(transfer.candidates(), candidate, !force);
-        if (to.isEmpty()) {
+        String to = transfer.candidate(candidate, !force);
+        if (to == null) {
             throw new CtlError("Failover could be performed only to a specific candidate");
         }
         GroupView view = transfer.view();
@@ -73,11 +72,6 @@ final class FailoverCommand extends CtlCommand {
                         .formatted(
                                 transfer.cluster().name(),
                                 current == null ? "" : ", demoting current leader " + current));
-        MemberStatus leader = view.leader();
-        MemberStatus addressee = leader == null ? view.view().member(name) : leader;
-        return transfer.send(
-                addressee == null ? MemberStatus.builder(name).build() : addressee,
-                Map.of("candidate", to),
-                new FailoverRequest.Failover(name));
+        return transfer.report(transfer.change().failover(to));
     }
 }

@@ -1,11 +1,11 @@
 package io.tamada.ctl;
 
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
-import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.FailoverRequest;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.LeaderChange;
+import io.tamada.client.internal.MemberOperations;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Versioned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -82,7 +82,7 @@ final class FlushCommand extends CtlCommand {
                 force,
                 "flush",
                 "Are you sure you want to flush scheduled restarts of members "
-                        + MemberChoice.names(chosen)
+                        + ClusterAccess.names(chosen)
                         + "?");
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
@@ -90,67 +90,17 @@ final class FlushCommand extends CtlCommand {
                 console().line("No scheduled restart for member " + member.name());
                 continue;
             }
-            RestReply reply = ctl.api().call(member, "DELETE", "restart", null, MemberApi.SHORT);
-            outcome = outcome.worse(told(member, reply));
+            outcome =
+                    outcome.worse(
+                            report(
+                                    new MemberOperations(ctl.access(choice.cluster()))
+                                            .cancelRestart(member)));
         }
         return outcome;
     }
 
-    private Outcome told(MemberStatus member, RestReply reply) {
-        MemberReport report = new MemberReport(console(), "flush scheduled restart", member);
-        boolean gone =
-                reply instanceof RestReply.Answered(int status, _)
-                        && (status == 200 || status == 404);
-        return gone
-                ? report.done("Success: flush scheduled restart for member " + member.name())
-                : report.failed(reply);
-    }
-
     private Outcome switchover() {
-        Cluster target = ctl.open(cluster, group);
-        GroupView view = target.look();
-        Versioned<FailoverRequest> asked = view.view().failover();
-        boolean isScheduled =
-                asked != null
-                        && asked.value() instanceof FailoverRequest.Switchover(_, _, var at, _)
-                        && at != null;
-        if (asked == null || !isScheduled) {
-            console().line("No pending scheduled switchover");
-            return Outcome.DONE;
-        }
-        for (MemberStatus member : view.leaderFirst()) {
-            RestReply reply = ctl.api().call(member, "DELETE", "switchover", null, MemberApi.SHORT);
-            if (reply instanceof RestReply.Answered(int status, String body)) {
-                if (status == 200) {
-                    console().line("Success: " + body);
-                    return Outcome.DONE;
-                }
-                console()
-                        .line(
-                                status == 404
-                                        ? "Failed: " + body
-                                        : "Failed: member %s, status code=%d, (%s)"
-                                                .formatted(member.name(), status, body));
-                if (status == 404) {
-                    return Outcome.REFUSED;
-                }
-            } else {
-                console().complain("Warning: " + reply.details());
-            }
-        }
-        console()
-                .line(
-                        "%s Could not find any accessible member of cluster %s"
-                                .formatted(now(), target.name()));
-        return switch (target.write(
-                new DcsEntry.Failover(null), Precondition.at(asked.revision()))) {
-            case WriteResult.Applied _ -> Outcome.DONE;
-            case WriteResult.Refused(String reason) ->
-                    throw new CtlError(
-                            "The request changed meanwhile and was left as it is (" + reason + ")");
-            case WriteResult.Unknown(String problem) ->
-                    throw new CtlError(
-                            "The store did not confirm (" + problem + "): look with 'list'");
-        };
+        ClusterDcs target = ctl.open(cluster, group);
+        return report(new LeaderChange(ctl.timedAccess(target), target.look()).cancel());
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;

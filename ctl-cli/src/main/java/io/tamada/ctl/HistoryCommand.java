@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.List;
 import java.util.Objects;
@@ -46,8 +47,7 @@ final class HistoryCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Integer wanted = group == null ? ctl.settings().citusGroup() : group;
-        TimelineHistory history = ctl.open(cluster, wanted).look().view().history();
+        TimelineHistory history = ctl.openGroup(cluster, group).look().view().history();
         List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
         console().print(format.render(table(switches), "", false));
         return Outcome.DONE;

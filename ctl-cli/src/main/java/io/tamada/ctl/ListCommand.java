@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -80,9 +82,12 @@ final class ListCommand extends CtlCommand {
             ctl.console().line(Moments.seconds(ctl.world().time().wall(), ctl.world().zone()));
         }
         for (String name : names) {
-            try (Cluster cluster = ctl.open(name, group)) {
+            try (ClusterDcs cluster = ctl.open(name, group)) {
                 ctl.console()
-                        .print(text.apply(cluster.table(cluster.lookAtAll(), ctl.world().zone())));
+                        .print(
+                                text.apply(
+                                        MemberTable.of(
+                                                cluster, cluster.lookAtAll(), ctl.world().zone())));
             }
         }
     }

@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.Sizes;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Instant;
@@ -127,7 +131,7 @@ final class LiveScreen {
 
     // ---- the text
 
-    String text(Cluster cluster, Paint paint) {
+    String text(ClusterDcs cluster, Paint paint) {
         StringBuilder out = new StringBuilder();
         out.append(Moments.seconds(at, zone)).append("  Ctrl-C leaves\n");
         if (trouble != null) {
@@ -135,7 +139,7 @@ final class LiveScreen {
         }
         GroupView seen = view;
         if (seen != null) {
-            MemberTable table = cluster.table(List.of(seen), zone);
+            MemberTable table = MemberTable.of(cluster, List.of(seen), zone);
             out.append(
                             OutputFormat.PRETTY.render(
                                     table.table(false, false, true), table.header(), true))

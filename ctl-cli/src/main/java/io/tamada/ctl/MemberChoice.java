@@ -1,9 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// Which members a command is about: by role, by name, or as the operator answers.
 ///
@@ -11,13 +12,13 @@ import java.util.stream.Collectors;
 /// @param candidates those of the role, in the order of the store
 record MemberChoice(
         Ctl ctl,
-        Cluster cluster,
+        ClusterDcs cluster,
         RoleFilter role,
         List<GroupView> groups,
         List<MemberStatus> candidates) {
 
     /// Looks at the cluster and shows its members.
-    static MemberChoice among(Ctl ctl, Cluster cluster, RoleFilter role, List<String> names) {
+    static MemberChoice among(Ctl ctl, ClusterDcs cluster, RoleFilter role, List<String> names) {
         List<GroupView> groups = cluster.lookAtAll();
         List<MemberStatus> candidates =
                 groups.stream()
@@ -77,10 +78,6 @@ record MemberChoice(
         return groups.stream()
                 .map(g -> chosen.stream().filter(g.members()::contains).toList())
                 .toList();
-    }
-
-    static String names(List<MemberStatus> members) {
-        return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
     }
 
     /// Asks for consent unless it was given with `--force`.

@@ -1,5 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.Topology;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -145,7 +150,7 @@ record MemberTable(
             return "";
         }
         String version = restart.filter().belowVersion();
-        String at = Moments.iso(restart.at().atZone(zone).toOffsetDateTime());
+        String at = ClusterAccess.iso(restart.at().atZone(zone).toOffsetDateTime());
         return version == null ? at : at + " if version < " + version;
     }
 
@@ -201,6 +206,10 @@ record MemberTable(
             }
             return Math.round(Math.max(0, leader.minus(lsn)) / (double) MEGABYTE);
         }
+    }
+
+    static MemberTable of(ClusterDcs cluster, List<GroupView> groups, ZoneId zone) {
+        return new MemberTable(cluster.name(), groups, cluster.isCitus(), cluster.group(), zone);
     }
 
     /// Lines below the table: maintenance mode and a scheduled switchover.

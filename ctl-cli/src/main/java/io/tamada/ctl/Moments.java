@@ -22,12 +22,6 @@ final class Moments {
 
     private Moments() {}
 
-    /// `2050-01-01T12:00:00+02:00`; a fraction only where there is one.
-    static String iso(OffsetDateTime moment) {
-        String fraction = moment.getNano() / 1000 == 0 ? "" : ".SSSSSS";
-        return format("uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx", moment);
-    }
-
     /// `2026-11-23 18:03:47`, in the operator's zone.
     static String seconds(Instant moment, ZoneId zone) {
         return format("uuuu-MM-dd HH:mm:ss", moment.atZone(zone).toOffsetDateTime());

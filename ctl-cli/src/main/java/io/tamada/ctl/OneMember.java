@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,7 @@ final class OneMember {
     /// @param role null for the leader, unless a name is given
     /// @return null when there is none
     static @Nullable MemberStatus find(
-            Cluster cluster, @Nullable RoleFilter role, @Nullable String name) {
+            ClusterDcs cluster, @Nullable RoleFilter role, @Nullable String name) {
         check(role, name);
         for (GroupView view : cluster.lookAtAll()) {
             for (MemberStatus m : view.members()) {

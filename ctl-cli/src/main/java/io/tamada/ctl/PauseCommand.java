@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.PauseSwitch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +33,6 @@ final class PauseCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        return new PauseSwitch(ctl, true).turn(cluster, group, wait);
+        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), true).turn(wait));
     }
 }

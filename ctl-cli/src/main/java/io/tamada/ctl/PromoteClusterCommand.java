@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

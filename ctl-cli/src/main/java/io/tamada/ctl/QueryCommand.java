@@ -1,5 +1,8 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.HostPort;
 import io.tamada.ha.model.MemberStatus;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +104,7 @@ final class QueryCommand extends CtlCommand {
         }
         String sql = command != null ? command : text(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         Outcome[] worst = {Outcome.DONE};
         watch.repeat(ctl, () -> worst[0] = worst[0].worse(round(target, sql, secret)));
         return worst[0];
@@ -111,7 +114,7 @@ final class QueryCommand extends CtlCommand {
         return name.equals("-") ? console().readAll() : ConfigSource.text(Path.of(name));
     }
 
-    private Outcome round(Cluster target, String sql, @Nullable String secret) {
+    private Outcome round(ClusterDcs target, String sql, @Nullable String secret) {
         MemberStatus found = OneMember.find(target, role, member);
         HostPort address = found == null ? null : HostPort.of(found.connUrl());
         SqlClient client =

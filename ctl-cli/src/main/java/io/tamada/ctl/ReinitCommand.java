@@ -1,15 +1,13 @@
 package io.tamada.ctl;
 
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.Reinitialization;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.policy.Alarm;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,17 +22,6 @@ import picocli.CommandLine.Parameters;
             "  tamadactl reinit batman pg1 pg2 --force --wait"
         })
 final class ReinitCommand extends CtlCommand {
-
-    private static final String IN_PROGRESS = " already in progress";
-    private static final Duration POLL = Duration.ofSeconds(2);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
-
-    /// A day: nobody's base backup takes longer.
-    private static final int POLLS_MAX = 43_200;
-
-    /// The work may begin a moment after the request: a member that still looks untouched is
-    /// believed to be finished only after so many looks.
-    private static final int POLLS_BEFORE_START_MAX = 5;
 
     @Parameters(index = "0", paramLabel = "CLUSTER")
     private String cluster = "";
@@ -66,7 +53,7 @@ final class ReinitCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, RoleFilter.REPLICA, members);
         List<MemberStatus> chosen = chosen(choice);
         if (chosen.isEmpty()) {
@@ -77,18 +64,19 @@ final class ReinitCommand extends CtlCommand {
                 force,
                 "reinitialize",
                 "Are you sure you want to reinitialize members "
-                        + MemberChoice.names(chosen)
+                        + ClusterAccess.names(chosen)
                         + "?");
+        Reinitialization reinitialization = new Reinitialization(ctl.access(target));
         Outcome outcome = Outcome.DONE;
         List<MemberStatus> started = new ArrayList<>();
         for (MemberStatus member : chosen) {
-            Outcome one = reinitialize(member);
+            Outcome one = reinitialize(reinitialization, member);
             outcome = outcome.worse(one);
-            if (one == Outcome.DONE) {
+            if (one.isSuccess()) {
                 started.add(member);
             }
         }
-        return wait ? outcome.worse(awaitAll(started)) : outcome;
+        return wait ? outcome.worse(reinitialization.await(started).outcome()) : outcome;
     }
 
     private List<MemberStatus> chosen(MemberChoice choice) {
@@ -102,92 +90,21 @@ final class ReinitCommand extends CtlCommand {
                 ctl.dialogue()
                         .ask(
                                 "Which member do you want to reinitialize [%s]?"
-                                        .formatted(MemberChoice.names(choice.candidates())),
+                                        .formatted(ClusterAccess.names(choice.candidates())),
                                 "");
         return List.of(choice.one(answer));
     }
 
-    private Outcome reinitialize(MemberStatus member) {
-        RestReply reply = request(member, force);
-        boolean busy =
-                reply instanceof RestReply.Answered a
-                        && !a.isSuccess()
-                        && a.body().endsWith(IN_PROGRESS);
-        if (busy && !force) {
-            tell(member, reply);
-            boolean cancel =
-                    ctl.dialogue()
-                            .confirm(
-                                    "Do you want to cancel it and reinitialize %s anyway?"
-                                            .formatted(member.name()));
-            if (!cancel) {
-                return Outcome.REFUSED;
-            }
-            reply = request(member, true);
-        }
-        return tell(member, reply);
-    }
-
-    private RestReply request(MemberStatus member, boolean cancelOther) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("force", cancelOther);
-        body.put("from_leader", fromLeader);
-        return ctl.api().call(member, "POST", "reinitialize", body, REQUEST_TIMEOUT);
-    }
-
-    private Outcome tell(MemberStatus member, RestReply reply) {
-        MemberReport report = new MemberReport(console(), "reinitialize", member);
-        return reply instanceof RestReply.Answered(int status, _) && status == 200
-                ? report.done("Success: reinitialize for member " + member.name())
-                : report.failed(reply);
-    }
-
-    private Outcome awaitAll(List<MemberStatus> started) {
-        List<MemberStatus> waiting = new ArrayList<>(started);
-        Set<MemberStatus> begun = new HashSet<>();
-        Outcome outcome = Outcome.DONE;
-        for (int poll = 0; !waiting.isEmpty() && poll < POLLS_MAX; poll++) {
-            String names = MemberChoice.names(waiting);
-            if (!console().isTerminal()) {
-                console().line("Waiting for reinitialize to complete on: " + names);
-            }
-            if (!ctl.world().pauses().pause(POLL)) {
-                return Outcome.UNKNOWN;
-            }
-            List<String> works = new ArrayList<>();
-            for (MemberFacts facts : MemberFacts.of(waiting, ctl.api(), ctl.world().time())) {
-                String state = facts.state();
-                works.add(facts.name() + ": " + (facts.work() == null ? state : facts.work()));
-                if (state.isEmpty()) {
-                    continue;
-                }
-                // Stopped it is both before the copy and after it, or after one that failed.
-                if (!state.equals(PostgresState.RUNNING.text())) {
-                    begun.add(facts.member());
-                } else if (begun.contains(facts.member()) || poll >= POLLS_BEFORE_START_MAX) {
-                    waiting.remove(facts.member());
-                    outcome = outcome.worse(tellEnd(facts));
-                }
-            }
-            if (!waiting.isEmpty()) {
-                console()
-                        .progress(
-                                String.join("; ", works)
-                                        + " (leaving with Ctrl-C does not stop it)");
-            }
-        }
-        console().progress("");
-        return waiting.isEmpty() ? outcome : Outcome.UNKNOWN;
-    }
-
-    /// A member that could not copy runs again, too, with the data that it had.
-    private Outcome tellEnd(MemberFacts facts) {
-        String alarm = facts.alarm();
-        if (alarm != null && alarm.startsWith(Alarm.NOT_COPIED)) {
-            console().line("Failed: reinitialize for member " + facts.name() + ": " + alarm);
-            return Outcome.REFUSED;
-        }
-        console().line("Reinitialize is completed on: " + facts.name());
-        return Outcome.DONE;
+    private Outcome reinitialize(Reinitialization reinitialization, MemberStatus member) {
+        OperationResult result = reinitialization.begin(member, force, fromLeader);
+        Outcome outcome = report(result);
+        boolean cancel =
+                !force
+                        && Reinitialization.isBusy(result)
+                        && ctl.dialogue()
+                                .confirm(
+                                        "Do you want to cancel it and reinitialize %s anyway?"
+                                                .formatted(member.name()));
+        return cancel ? report(reinitialization.begin(member, true, fromLeader)) : outcome;
     }
 }

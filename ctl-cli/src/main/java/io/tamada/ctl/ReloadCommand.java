@@ -1,6 +1,11 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.MemberOperations;
 import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,7 +49,7 @@ final class ReloadCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen =
                 members.isEmpty()
@@ -54,27 +59,13 @@ final class ReloadCommand extends CtlCommand {
                 ctl,
                 force,
                 "reload",
-                "Are you sure you want to reload members " + MemberChoice.names(chosen) + "?");
-        long loopWait = target.look().settings().timings().loopWait().toSeconds();
+                "Are you sure you want to reload members " + ClusterAccess.names(chosen) + "?");
+        Duration loopWait = target.look().settings().timings().loopWait();
+        MemberOperations operations = new MemberOperations(ctl.access(target));
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
-            RestReply reply = ctl.api().call(member, "POST", "reload", null, MemberApi.SHORT);
-            outcome = outcome.worse(told(member, reply, loopWait));
+            outcome = outcome.worse(report(operations.reload(member, loopWait)));
         }
         return outcome;
-    }
-
-    private Outcome told(MemberStatus member, RestReply reply, long loopWait) {
-        MemberReport report = new MemberReport(console(), "reload", member);
-        return switch (reply) {
-            case RestReply.Answered(int status, _) when status == 202 ->
-                    report.done(
-                            "Reload request received for member %s and will be processed within %d seconds"
-                                    .formatted(member.name(), loopWait));
-            case RestReply.Answered(int status, _) when status == 200 ->
-                    report.done("No changes to apply on member " + member.name());
-            case RestReply.Answered _, RestReply.Unreachable _, RestReply.Silent _ ->
-                    report.failed(reply);
-        };
     }
 }

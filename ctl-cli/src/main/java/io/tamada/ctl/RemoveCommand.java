@@ -1,5 +1,8 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
 import java.util.List;
@@ -42,9 +45,9 @@ final class RemoveCommand extends CtlCommand {
         if (ctl.settings().isCitus() && group == null) {
             throw new CtlError("For Citus clusters the --group must me specified");
         }
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         GroupView view = target.look();
-        MemberTable table = target.table(List.of(view), ctl.world().zone());
+        MemberTable table = MemberTable.of(target, List.of(view), ctl.world().zone());
         console()
                 .print(
                         format.render(

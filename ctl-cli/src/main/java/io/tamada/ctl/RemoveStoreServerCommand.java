@@ -1,7 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -18,7 +21,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  tamadactl -c node.yml remove-store-server 10.0.0.3:2222"})
 final class RemoveStoreServerCommand extends CtlCommand {
 
-    private static final int SILENCE_LOOKS_MAX = 10;
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(index = "0", paramLabel = "SERVER", description = "As store-servers lists it.")
     private String server = "";
@@ -39,7 +42,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, null);
+        ClusterDcs target = ctl.open(cluster, null);
         List<StoreServers.Server> servers = target.storeServers();
         if (servers.stream().noneMatch(each -> each.address().equals(server))) {
             throw new CtlError(
@@ -60,10 +63,13 @@ final class RemoveStoreServerCommand extends CtlCommand {
         }
         // One that was stopped just now is taken for running until the others miss its signs of
         // life.
-        await(
-                "Waiting until nothing is heard of " + server + " any more",
-                SILENCE_LOOKS_MAX,
-                () -> !isHeard(target));
+        boolean _ =
+                ctl.access(target)
+                        .await(
+                                "Waiting until nothing is heard of " + server + " any more",
+                                SILENCE_TIMEOUT,
+                                Duration.ofSeconds(1),
+                                () -> !isHeard(target));
         return switch (target.removeStoreServer(server)) {
             case WriteResult.Applied _ -> {
                 console()
@@ -84,7 +90,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
         };
     }
 
-    private boolean isHeard(Cluster target) {
+    private boolean isHeard(ClusterDcs target) {
         return target.storeServers().stream()
                 .anyMatch(each -> each.address().equals(server) && each.heard());
     }

@@ -1,17 +1,20 @@
 package io.tamada.ctl;
 
-import io.tamada.ha.model.Lsn;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartStep;
+import io.tamada.client.RollingRestartOptions;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.MemberOperations;
+import io.tamada.client.internal.RestartOrder;
+import io.tamada.client.internal.RollingRestart;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Values;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,18 +30,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  tamadactl restart batman",
             "  tamadactl restart batman pg1 --force",
+            "  tamadactl restart batman --rolling --dry-run",
             "  tamadactl restart batman --pending --scheduled 2027-01-01T03:00+01:00"
         })
 final class RestartCommand extends CtlCommand {
-
-    private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
-
-    /// What a member may take beyond the time limit of its start: stopping, a checkpoint, giving
-    /// back its duties.
-    private static final Duration SLACK = Duration.ofMinutes(10);
-
-    /// After so many looks a standby is restarted all the same.
-    private static final int REPLAY_LOOKS_MAX = 60;
 
     @Parameters(index = "0", paramLabel = "CLUSTER")
     private String cluster = "";
@@ -57,6 +52,18 @@ final class RestartCommand extends CtlCommand {
             completionCandidates = RoleFilter.Candidates.class,
             description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
     private RoleFilter role = RoleFilter.ANY;
+
+    @Option(
+            names = "--rolling",
+            description =
+                    "Restart the members that have a pending restart or a new PostgreSQL version, one by one and with at most one switchover. Run it again to continue after a failure.")
+    private boolean rolling;
+
+    @Option(names = "--all", description = "With --rolling: also members that need no restart.")
+    private boolean all;
+
+    @Option(names = "--dry-run", description = "With --rolling: print the plan and change nothing.")
+    private boolean dryRun;
 
     @Option(names = "--any", description = "One of the members only, chosen at random.")
     private boolean any;
@@ -94,7 +101,13 @@ final class RestartCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group);
+        if (rolling) {
+            return rollingRestart();
+        }
+        if (dryRun || all) {
+            throw new CtlError("--dry-run and --all need --rolling");
+        }
+        ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
         List<MemberStatus> chosen =
                 members.isEmpty()
@@ -119,68 +132,60 @@ final class RestartCommand extends CtlCommand {
             return Outcome.DONE;
         }
         MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
-        Map<String, Object> body = body(target, at);
+        MemberOperations operations = new MemberOperations(ctl.access(target));
+        MemberOperations.RestartRequest request =
+                operations.request(new RestartOptions(pending, olderThan(), at), timeout);
         if (at == null) {
-            List<RestartTurn> turns =
+            return operations.restartInOrder(
                     choice.byGroup(chosen).stream()
-                            .flatMap(group -> RestartTurn.of(group).stream())
-                            .toList();
-            return inOrder(turns, body, target);
+                            .flatMap(one -> RestartOrder.of(one).stream())
+                            .toList(),
+                    request);
         }
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {
-            outcome = outcome.worse(restart(member, body, true, target));
+            if (force) {
+                OperationResult _ = operations.cancelRestart(member);
+            }
+            outcome = outcome.worse(report(operations.restart(member, request)));
         }
         return outcome;
     }
 
-    private Outcome inOrder(List<RestartTurn> turns, Map<String, Object> body, Cluster target) {
-        Outcome outcome = Outcome.DONE;
-        List<RestartTurn> left = new ArrayList<>(turns);
-        while (!left.isEmpty()) {
-            RestartTurn turn = left.removeFirst();
-            MemberStatus member = turn.member();
-            if (turn.informant() != null) {
-                awaitReplay(member, facts(turn.informant()).position());
-            }
-            Outcome one = restart(member, body, false, target);
-            outcome = outcome.worse(one);
-            if (one != Outcome.DONE && !left.isEmpty() && mayBeDown(member, one)) {
-                List<MemberStatus> others =
-                        left.stream().map(RestartTurn::member).distinct().toList();
-                console()
-                        .complain(
-                                "Warning: PostgreSQL of %s did not come back. Not restarted: %s"
-                                        .formatted(member.name(), MemberChoice.names(others)));
-                return outcome;
-            }
+    private Outcome rollingRestart() {
+        if (!members.isEmpty()
+                || role != RoleFilter.ANY
+                || any
+                || scheduled != null
+                || (all && pending)) {
+            throw new CtlError(
+                    "--rolling covers the whole cluster now: it takes no members, --role, --any or --scheduled, and only one of --all and --pending");
         }
-        return outcome;
-    }
-
-    /// Whether a server that ran may not do so any more: what keeps it from starting, as a setting
-    /// that all share, would keep the others from it, too.
-    private boolean mayBeDown(MemberStatus member, Outcome restart) {
-        String state = facts(member).state();
-        return state.isEmpty()
-                ? restart == Outcome.UNKNOWN
-                : member.isRunning() && !state.equals(PostgresState.RUNNING.text());
-    }
-
-    /// A standby learns from the WAL that its primary needs less now. Restarted before, it would
-    /// keep what it has.
-    private void awaitReplay(MemberStatus standby, Lsn news) {
-        if (news.isZero()) {
-            return;
+        ClusterDcs target = ctl.openGroup(cluster, group);
+        Duration limit =
+                timeout == null ? RollingRestartOptions.NEEDED.timeout() : Moments.span(timeout);
+        RollingRestart restart =
+                new RollingRestart(
+                        ctl.timedAccess(target), new RollingRestartOptions(all, version, limit));
+        ctl.showMembers(target, List.of(target.look()));
+        List<RestartStep> steps = restart.plan();
+        if (steps.isEmpty()) {
+            console().line("No member needs a restart; --all restarts them anyway");
+            return Outcome.DONE;
         }
-        await(
-                "Waiting until " + standby.name() + " has heard of the change",
-                REPLAY_LOOKS_MAX,
-                () -> !facts(standby).replayed().isBefore(news));
-    }
-
-    private MemberFacts facts(MemberStatus member) {
-        return MemberFacts.of(List.of(member), ctl.api(), ctl.world().time()).getFirst();
+        for (int i = 0; i < steps.size(); i++) {
+            console().line("%d. %s".formatted(i + 1, steps.get(i)));
+        }
+        if (dryRun) {
+            console().line("Nothing was changed");
+            return Outcome.DONE;
+        }
+        MemberChoice.confirm(ctl, force, "restart", "Are you sure you want to take these steps?");
+        OperationResult result = restart.run(steps);
+        if (!result.isSuccess()) {
+            throw new CtlError(result.message());
+        }
+        return report(result);
     }
 
     private List<MemberStatus> narrowed(List<MemberStatus> chosen, boolean immediate) {
@@ -194,7 +199,7 @@ final class RestartCommand extends CtlCommand {
     }
 
     private String question(List<MemberStatus> chosen, @Nullable OffsetDateTime at) {
-        String names = MemberChoice.names(chosen);
+        String names = ClusterAccess.names(chosen);
         if (at == null) {
             return "Are you sure you want to restart members " + names + "?";
         }
@@ -203,71 +208,17 @@ final class RestartCommand extends CtlCommand {
                         ? " (which of them have settings that wait for a restart is decided at that time)"
                         : "";
         return "Are you sure you want to schedule restart of members %s at %s%s?"
-                .formatted(names, Moments.iso(at), note);
+                .formatted(names, ClusterAccess.iso(at), note);
     }
 
-    private Map<String, Object> body(Cluster target, @Nullable OffsetDateTime at) {
-        String below = version;
-        if (below == null && !force) {
-            below =
-                    ctl.dialogue()
-                            .ask(
-                                    "Restart if the PostgreSQL version is older than (for example 17.2)",
-                                    "");
-        }
-        Map<String, Object> body = new LinkedHashMap<>();
-        if (pending) {
-            body.put("restart_pending", true);
-        }
-        if (below != null && !below.isEmpty()) {
-            if (!VERSION.matcher(below).matches()) {
-                throw new CtlError(
-                        "Invalid PostgreSQL version format: X.Y or X.Y.Z is accepted: " + below);
-            }
-            body.put("postgres_version", below);
-        }
-        if (at != null) {
-            if (target.look().settings().paused()) {
-                throw new CtlError("Can't schedule restart in the paused state");
-            }
-            body.put("schedule", Moments.iso(at));
-        }
-        if (timeout != null) {
-            body.put("timeout", timeout);
-        }
-        return body;
-    }
-
-    private Outcome restart(
-            MemberStatus member, Map<String, Object> body, boolean isScheduled, Cluster target) {
-        if (isScheduled && force) {
-            ctl.api().call(member, "DELETE", "restart", null, MemberApi.SHORT);
-        }
-        RestReply reply =
-                ctl.api().call(member, "POST", "restart", body, patience(isScheduled, target));
-        MemberReport report = new MemberReport(console(), "restart", member);
-        return switch (reply) {
-            case RestReply.Answered(int status, _) when status == 200 ->
-                    report.done("Success: restart on member " + member.name());
-            case RestReply.Answered(int status, _) when status == 202 ->
-                    report.done("Success: restart scheduled on member " + member.name());
-            case RestReply.Answered(int status, _) when status == 409 ->
-                    report.refused(
-                            "Failed: another restart is already scheduled on member "
-                                    + member.name());
-            case RestReply.Answered _, RestReply.Unreachable _, RestReply.Silent _ ->
-                    report.failed(reply);
-        };
-    }
-
-    private Duration patience(boolean isScheduled, Cluster target) {
-        if (isScheduled) {
-            return MemberApi.SHORT;
-        }
-        Duration start =
-                Values.seconds(timeout).isPresent()
-                        ? Duration.ofSeconds(Values.seconds(timeout).getAsLong())
-                        : target.look().settings().primaryStartTimeout();
-        return start.plus(SLACK);
+    private @Nullable String olderThan() {
+        String answer =
+                version == null && !force
+                        ? ctl.dialogue()
+                                .ask(
+                                        "Restart if the PostgreSQL version is older than (for example 17.2)",
+                                        "")
+                        : version;
+        return answer == null || answer.isEmpty() ? null : answer;
     }
 }

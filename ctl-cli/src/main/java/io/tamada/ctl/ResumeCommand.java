@@ -1,5 +1,7 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.PauseSwitch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +32,6 @@ final class ResumeCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        return new PauseSwitch(ctl, false).turn(cluster, group, wait);
+        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false).turn(wait));
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import java.util.Arrays;

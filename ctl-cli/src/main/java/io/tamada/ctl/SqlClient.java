@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.HostPort;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
 import io.tamada.ha.dcs.StoreServers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

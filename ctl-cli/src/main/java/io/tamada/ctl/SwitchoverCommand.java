@@ -1,13 +1,13 @@
 package io.tamada.ctl;
 
-import io.tamada.ha.model.FailoverRequest;
+import io.tamada.client.Outcome;
+import io.tamada.client.SwitchoverCheck;
+import io.tamada.client.SwitchoverRequest;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.LeaderChange;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -80,27 +80,20 @@ final class SwitchoverCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Duration gap = gap();
+        Duration gap = maxGap == null ? null : Moments.span(maxGap);
         RoleTransfer transfer =
                 RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
-        GroupView view = transfer.view();
-        MemberName current = view.leaderName();
-        if (current == null) {
-            throw new CtlError("This cluster has no leader");
-        }
+        LeaderChange change = transfer.change();
+        MemberName current = change.leader().name();
         confirmLeader(transfer, current);
-        if (gap != null) {
-            requireTamada(leaderMember(view, current));
-        }
-        List<String> candidates = transfer.candidates();
-        String to = transfer.candidate(candidates, candidate, !force && !dryRun);
-        MemberName successor = to.isEmpty() ? null : MemberName.of(to);
+        String to = transfer.candidate(candidate, !force && !dryRun);
         if (dryRun) {
-            return rehearse(transfer, current, successor);
+            return show(current, change.check(new SwitchoverRequest(to, null, gap)));
         }
         OffsetDateTime at = moment();
-        if (at != null && view.settings().paused()) {
-            throw new CtlError("Can't schedule switchover in the paused state");
+        SwitchoverRequest request = new SwitchoverRequest(to, at, gap);
+        if (!force) {
+            change.validate(request);
         }
         MemberChoice.confirm(
                 ctl,
@@ -108,89 +101,25 @@ final class SwitchoverCommand extends CtlCommand {
                 "switchover",
                 "Are you sure you want to %sswitchover cluster %s, demoting current leader %s?"
                         .formatted(
-                                at == null ? "" : "schedule at " + Moments.iso(at) + " the ",
+                                at == null ? "" : "schedule at " + ClusterAccess.iso(at) + " the ",
                                 transfer.cluster().name(),
                                 current));
-        Map<String, Object> body = new LinkedHashMap<>();
-        if (!to.isEmpty()) {
-            body.put("candidate", to);
-        }
-        body.put("leader", current.value());
-        if (at != null) {
-            body.put("scheduled_at", Moments.iso(at));
-        }
-        if (gap != null) {
-            body.put("max_gap", gap.toSeconds());
-        }
-        var direct =
-                new FailoverRequest.Switchover(
-                        current,
-                        successor,
-                        at == null
-                                ? null
-                                : new FailoverRequest.Schedule(Moments.iso(at), at.toInstant()),
-                        gap);
-        return transfer.send(leaderMember(view, current), body, direct);
+        return transfer.report(change.switchover(request));
     }
 
-    private @Nullable Duration gap() {
-        Duration gap = maxGap == null ? null : Moments.span(maxGap);
-        if (gap != null && gap.isZero()) {
-            throw new CtlError("--max-gap: at least a second is needed");
-        }
-        return gap;
-    }
-
-    /// Others would not understand the bound, and go on without it.
-    private void requireTamada(MemberStatus leader) {
-        MemberFacts facts = facts(List.of(leader)).getFirst();
-        if (!facts.answered()) {
-            throw new CtlError("The leader can't be asked: " + facts.problem());
-        }
-        if (!facts.isTamada()) {
-            throw new CtlError(
-                    "--max-gap: the leader %s runs %s, which can't keep to it"
-                            .formatted(facts.name(), facts.agent()));
-        }
-    }
-
-    private Outcome rehearse(
-            RoleTransfer transfer, MemberName current, @Nullable MemberName successor) {
-        GroupView view = transfer.view();
-        List<MemberStatus> asked =
-                view.members().stream()
-                        .filter(m -> successor == null || m.name().equals(successor))
-                        .filter(m -> !view.isLeader(m))
-                        .toList();
-        Rehearsal.Result result =
-                new Rehearsal(
-                                view,
-                                facts(List.of(leaderMember(view, current))).getFirst(),
-                                facts(asked),
-                                successor,
-                                transfer.cluster().readTakes())
-                        .result();
-        console().print(Verdict.text(result.verdicts(), Paint.of(ctl.world())));
-        if (!result.isPossible()) {
+    private Outcome show(MemberName leader, SwitchoverCheck check) {
+        console().print(VerdictText.text(check.verdicts(), Paint.of(ctl.world())));
+        if (!check.isPossible()) {
             throw new CtlError("The switchover would be refused; nothing was changed");
         }
         console()
                 .line(
                         "%s would hand over to %s; expected write gap: about %.1f s. Nothing was changed"
                                 .formatted(
-                                        current,
-                                        result.successor(),
-                                        result.gap().toMillis() / 1000.0));
+                                        leader,
+                                        check.successor(),
+                                        check.gap().toMillis() / 1000.0));
         return Outcome.DONE;
-    }
-
-    private List<MemberFacts> facts(List<MemberStatus> members) {
-        return MemberFacts.of(members, ctl.api(), ctl.world().time());
-    }
-
-    private static MemberStatus leaderMember(GroupView view, MemberName name) {
-        MemberStatus published = view.leader();
-        return published == null ? MemberStatus.builder(name).build() : published;
     }
 
     private void confirmLeader(RoleTransfer transfer, MemberName current) {

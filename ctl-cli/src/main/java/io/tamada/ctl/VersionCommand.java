@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.MemberStatus;
@@ -20,9 +24,6 @@ final class VersionCommand extends CtlCommand {
 
     /// The version of Patroni whose behavior this tool matches.
     private static final String COMPATIBLE = "4.1.4";
-
-    /// From this server version on a version has two parts.
-    private static final long TWO_PARTS = 100_000;
 
     @Parameters(index = "0", paramLabel = "CLUSTER", arity = "0..1")
     private @Nullable String cluster;
@@ -79,17 +80,10 @@ final class VersionCommand extends CtlCommand {
             return "Patroni "
                     + agent
                     + (status.get("server_version") instanceof Number n
-                            ? " PostgreSQL " + dotted(n.longValue())
+                            ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
                             : "");
         } catch (JsonException e) {
             return "failed to get version: " + e.getMessage();
         }
-    }
-
-    /// A server version number as people write it.
-    static String dotted(long number) {
-        return number >= TWO_PARTS
-                ? number / 10_000 + "." + number % 10_000
-                : number / 10_000 + "." + number / 100 % 100 + "." + number % 100;
     }
 }

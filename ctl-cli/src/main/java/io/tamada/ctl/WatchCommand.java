@@ -1,5 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientException;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.ha.dcs.Subscription;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +48,7 @@ final class WatchCommand extends CtlCommand {
 
     @Override
     Outcome act() {
-        Cluster target = ctl.open(cluster, group);
+        ClusterDcs target = ctl.open(cluster, group);
         boolean terminal = console().isTerminal();
         LiveScreen screen = new LiveScreen(ctl.world().zone());
         Semaphore changed = new Semaphore(0);
@@ -59,7 +64,7 @@ final class WatchCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private void show(Cluster target, LiveScreen screen, boolean terminal) {
+    private void show(ClusterDcs target, LiveScreen screen, boolean terminal) {
         List<String> news;
         try {
             GroupView view = target.look();
@@ -68,7 +73,7 @@ final class WatchCommand extends CtlCommand {
                             ctl.world().time().wall(),
                             view,
                             MemberFacts.of(view.members(), ctl.api(), ctl.world().time()));
-        } catch (CtlError e) {
+        } catch (ClientException e) {
             news = screen.lost(ctl.world().time().wall(), String.valueOf(e.getMessage()));
         }
         if (terminal) {

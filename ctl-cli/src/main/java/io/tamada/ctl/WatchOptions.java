@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClientException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ final class WatchOptions {
             }
             try {
                 round.run();
-            } catch (CtlError e) {
+            } catch (ClientException e) {
                 ctl.console().complain("Error: " + e.getMessage());
             }
         } while (ctl.world().pauses().pause(period));

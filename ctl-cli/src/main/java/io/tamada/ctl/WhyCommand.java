@@ -1,5 +1,8 @@
 package io.tamada.ctl;
 
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
@@ -119,7 +122,7 @@ final class WhyCommand extends CtlCommand {
         // What lasts may have begun before the span that was asked for.
         alarms.forEach(console()::line);
         if (member == null && views.size() == 1 && !recent.isEmpty()) {
-            InShort.of(leader == null ? null : leader.value(), recent, ctl.world().zone())
+            JournalSummary.of(leader == null ? null : leader.value(), recent, ctl.world().zone())
                     .forEach(console()::line);
         }
         recent.forEach(t -> console().print(Story.of(t, ctl.world().zone(), seen)));

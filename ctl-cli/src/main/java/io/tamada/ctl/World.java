@@ -1,12 +1,10 @@
 package io.tamada.ctl;
 
+import io.tamada.client.internal.Pauses;
 import io.tamada.ha.time.TimeSource;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// All that the tool has from the machine it runs on, so that a test can be the machine.
@@ -29,29 +27,5 @@ record World(
     static @Nullable String variable(Map<String, String> environment, String name) {
         String value = environment.get(name);
         return value == null || value.isEmpty() ? null : value;
-    }
-
-    /// Waits between two looks at something that takes its time.
-    @FunctionalInterface
-    interface Pauses {
-
-        /// @param woken a permit ends the wait early
-        /// @return false when there is to be no further look
-        boolean pause(Duration length, Semaphore woken);
-
-        default boolean pause(Duration length) {
-            return pause(length, new Semaphore(0));
-        }
-
-        /// Waits in real time; an interrupt ends it.
-        static boolean inRealTime(Duration length, Semaphore woken) {
-            try {
-                boolean _ = woken.tryAcquire(length.toNanos(), TimeUnit.NANOSECONDS);
-                return true;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
-        }
     }
 }

@@ -109,7 +109,7 @@ class ChaosCommandTest {
         Golden.check(
                 "chaos",
                 OutputFormat.PRETTY.render(ChaosCommand.table(results), "", false)
-                        + Verdict.text(
+                        + VerdictText.text(
                                 ChaosCommand.promises(results, Duration.ofMillis(20), true),
                                 Paint.NONE));
     }

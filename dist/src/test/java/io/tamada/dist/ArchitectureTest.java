@@ -49,7 +49,7 @@ class ArchitectureTest {
                     Map.entry("rest-api", Set.of("ha-core", "dcs-support")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(
-                            "agent-cli",
+                            "node",
                             Set.of(
                                     "ha-core",
                                     "dcs-support",
@@ -57,14 +57,19 @@ class ArchitectureTest {
                                     "pg-manager",
                                     "rest-api",
                                     "citus")),
-                    Map.entry("ctl-cli", Set.of("ha-core", "dcs-support", "configuration")),
+                    Map.entry("client", Set.of("ha-core", "dcs-support", "configuration")),
+                    Map.entry(
+                            "agent-cli",
+                            Set.of("ha-core", "dcs-support", "configuration", "rest-api", "node")),
+                    Map.entry(
+                            "ctl-cli", Set.of("ha-core", "dcs-support", "configuration", "client")),
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
                     Map.entry("harness", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
                     Map.entry("simulator", Set.of("ha-core", "dcs-support", "testkit")),
                     Map.entry(
                             "testkit-cluster",
-                            Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "rest-api")),
+                            Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "node")),
                     Map.entry("dist", Set.of("agent-cli", "ctl-cli")));
 
     private static final Set<String> WITHOUT_CODE = Set.of("bom");
@@ -262,7 +267,7 @@ class ArchitectureTest {
         Pattern backend =
                 Pattern.compile("(?i)etcd|consul|zookeeper|exhibitor|kubernetes|(?<!d)raft");
         List<String> found = new ArrayList<>();
-        for (String folder : List.of("ha-core", "agent-cli", "ctl-cli")) {
+        for (String folder : List.of("ha-core", "node", "client", "agent-cli", "ctl-cli")) {
             for (Path file :
                     SourceTree.files(
                             SourceTree.TOP.resolve(folder + "/src/main/java"), _ -> true)) {

@@ -2,6 +2,7 @@ package io.tamada.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class BomTest {
 
     @Test
     void namesEveryPublishedModuleOnce() {
-        assertThat(bom.managedDependencies().stream().map(Pom.Dependency::artifactId))
+        assertThat(ours().stream().map(Pom.Dependency::artifactId))
                 .containsExactlyElementsOf(
                         SourceTree.modules().stream()
                                 .map(SourceTree.Module::folder)
@@ -29,11 +30,9 @@ class BomTest {
     void hasTheVersionOfTheBuildEverywhere() {
         String version = root.text("version");
         assertThat(bom.text("version")).isEqualTo(version);
-        assertThat(bom.managedDependencies())
-                .allSatisfy(entry -> {
-                    assertThat(entry.groupId()).isEqualTo("io.tamada");
-                    assertThat(entry.version()).as(entry.artifactId()).isEqualTo(version);
-                });
+        assertThat(ours())
+                .allSatisfy(entry ->
+                        assertThat(entry.version()).as(entry.artifactId()).isEqualTo(version));
     }
 
     @Test
@@ -54,5 +53,11 @@ class BomTest {
                 .allSatisfy(module ->
                         assertThat(module.pom().text("artifactId"))
                                 .isEqualTo("tamada-" + module.folder()));
+    }
+
+    private List<Pom.Dependency> ours() {
+        return bom.managedDependencies().stream()
+                .filter(entry -> entry.groupId().equals("io.tamada"))
+                .toList();
     }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A member of a cluster: keeps its PostgreSQL where it belongs.
 ///
+/// This is the low-level API; `TamadaNode` of `tamada-node` builds a complete, fenced member.
+///
 /// Made by [#builder()]. Owns the store, the PostgreSQL control, the peer client and the watchdog
 /// it was given, and closes them when it has ended.
 public final class HaAgent implements HaNode, AutoCloseable {
@@ -57,10 +59,19 @@ public final class HaAgent implements HaNode, AutoCloseable {
         engine.reload(member);
     }
 
-    /// Ends without touching PostgreSQL or the store: as if the process had been killed.
+    /// Ends without touching PostgreSQL or the store: as if the process had been killed. A primary
+    /// then keeps accepting writes unless a watchdog stops it.
+    ///
+    /// After [#stop()] it instead waits until PostgreSQL has stopped and the lease is released, for
+    /// at most ten minutes.
     @Override
     public void close() {
-        engine.abort();
+        engine.close();
+    }
+
+    @Override
+    public boolean isFenced() {
+        return world.watchdog().isFencing();
     }
 
     @Override

@@ -59,6 +59,12 @@ public interface HaNode {
 
     TimeSource time();
 
+    /// Whether a lease guard or a watchdog would stop PostgreSQL if this process were killed or
+    /// frozen now.
+    default boolean isFenced() {
+        return true;
+    }
+
     /// Answer to a primary's question, or to a candidate's.
     sealed interface FailsafeReply {
 

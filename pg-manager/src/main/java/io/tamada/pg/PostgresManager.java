@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -60,11 +61,13 @@ public final class PostgresManager implements PostgresControl {
     private final Tasks tasks;
     private final Set<String> firstLocation;
     private volatile Site site;
+    private volatile PostgresSettings local;
     private volatile DataFacts dataFacts = DataFacts.NONE;
 
-    /// With settings that change only by [#settings(PostgresSettings)].
+    /// With local settings, which are laid over the `postgresql` section of the dynamic
+    /// configuration as in a configuration file.
     public PostgresManager(PostgresSettings settings, TimeSource time) {
-        this(settings, time, _ -> null);
+        this(settings, Optional.empty(), time);
     }
 
     /// @param effective gives the settings to use under a dynamic configuration, asked by each
@@ -73,7 +76,15 @@ public final class PostgresManager implements PostgresControl {
             PostgresSettings settings,
             TimeSource time,
             Function<ClusterSettings, @Nullable PostgresSettings> effective) {
-        this.effective = effective;
+        this(settings, Optional.of(effective), time);
+    }
+
+    private PostgresManager(
+            PostgresSettings settings,
+            Optional<Function<ClusterSettings, @Nullable PostgresSettings>> effective,
+            TimeSource time) {
+        this.effective = effective.orElse(this::overDynamic);
+        local = settings;
         firstLocation = DataLocation.of(settings.dataDir);
         site = new Site(settings, runner, session);
         storage =
@@ -86,6 +97,18 @@ public final class PostgresManager implements PostgresControl {
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
+    }
+
+    private @Nullable PostgresSettings overDynamic(ClusterSettings cluster) {
+        try {
+            return local.over(cluster.document().section("postgresql"));
+        } catch (IllegalArgumentException e) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "The dynamic configuration is not applied: {0}",
+                    e.getMessage());
+            return null;
+        }
     }
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
@@ -118,6 +141,11 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @throws IllegalArgumentException when the data directory is another one
     public void settings(PostgresSettings settings) {
+        use(settings);
+        local = settings;
+    }
+
+    private void use(PostgresSettings settings) {
         if (!settings.dataDir.equals(site.settings.dataDir)) {
             throw new IllegalArgumentException(
                     "postgresql.data_dir: can't change from "
@@ -165,7 +193,7 @@ public final class PostgresManager implements PostgresControl {
         }
         if (seen.running() != null) {
             tasks.seenReady(now);
-        } 
+        }
         dataFacts =
                 new DataFacts(
                         location(now),
@@ -249,7 +277,7 @@ public final class PostgresManager implements PostgresControl {
             case PostgresOrder.Configure(ClusterSettings cluster) -> {
                 PostgresSettings wanted = effective.apply(cluster);
                 if (wanted != null) {
-                    settings(wanted);
+                    use(wanted);
                 }
                 yield configuration.configure(site, cluster, by);
             }

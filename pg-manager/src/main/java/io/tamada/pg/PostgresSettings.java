@@ -73,8 +73,14 @@ public final class PostgresSettings {
     final @Nullable String krbsrvname;
     final BootstrapSettings bootstrap;
 
+    private final ConfigDocument given;
+    private final ConfigDocument givenBootstrap;
+
     private PostgresSettings(
-            String scope, MemberName name, SettingsTree tree, SettingsTree bootstrap) {
+            String scope, MemberName name, ConfigDocument given, ConfigDocument givenBootstrap) {
+        this.given = given;
+        this.givenBootstrap = givenBootstrap;
+        SettingsTree tree = new SettingsTree("postgresql", given);
         this.scope = scope;
         this.name = name;
         String data = tree.text("data_dir");
@@ -153,7 +159,7 @@ public final class PostgresSettings {
         beforeStop = tree.command("before_stop");
         startTimeout = Duration.ofSeconds(tree.integer("pg_ctl_timeout", 60, 1, 86_400));
         krbsrvname = tree.text("krbsrvname");
-        this.bootstrap = BootstrapSettings.of(bootstrap);
+        this.bootstrap = BootstrapSettings.of(new SettingsTree("bootstrap", givenBootstrap));
     }
 
     /// Reads the merged configuration.
@@ -163,15 +169,17 @@ public final class PostgresSettings {
     /// @throws IllegalArgumentException naming the setting, its value and what is expected
     public static PostgresSettings of(
             String scope, MemberName name, ConfigDocument postgresql, ConfigDocument bootstrap) {
-        return new PostgresSettings(
-                scope,
-                name,
-                new SettingsTree("postgresql", postgresql),
-                new SettingsTree("bootstrap", bootstrap));
+        return new PostgresSettings(scope, name, postgresql, bootstrap);
     }
 
-    /// Lays this member's `postgresql` section over the dynamic one.
-    ///
+    /// These settings laid over a dynamic `postgresql` section. Parameters that all members must
+    /// agree on keep their value where the section has none.
+    PostgresSettings over(ConfigDocument dynamic) {
+        ConfigDocument fallback =
+                ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
+        return of(scope, name, merge(fallback.patched(dynamic), given), givenBootstrap);
+    }
+
     /// Whether `pg_hba` admits nobody whose password is stored in another way: what PostgreSQL
     /// stores before 14 unless it is told to.
     boolean requiresScram() {
@@ -188,6 +196,8 @@ public final class PostgresSettings {
                 .anyMatch(line -> List.of(line.strip().split("\\s+")).contains(SCRAM));
     }
 
+    /// Lays this member's `postgresql` section over the dynamic one.
+    ///
     /// The dynamic one may not carry what is local to a member, and parameters that all members
     /// must agree on count from the dynamic one alone.
     public static ConfigDocument merge(ConfigDocument dynamic, ConfigDocument local) {

@@ -177,7 +177,6 @@ final class Tasks {
         }
     }
 
-
     private void settle(Site site) throws InterruptedException {
         Bootstrap.saveBackups(site);
         if (memory.rewriteWhenReady) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface HostProgram {
 
-    /// Reads the configuration again. Must return at once.
+    /// Reads the configuration again. Must return within a few seconds.
     void reload();
 
     /// Another group of a cluster that Citus spreads over several says what its leader is about to
@@ -15,6 +15,12 @@ public interface HostProgram {
     ///
     /// @param event as it came
     default void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {}
+
+    /// Whether the installed PostgreSQL differs from the one that is running, as after a minor
+    /// upgrade.
+    default boolean isServerOutdated() {
+        return false;
+    }
 
     /// How many records of the log wait to be written.
     default int logQueueSize() {

@@ -9,6 +9,7 @@ import io.tamada.ha.model.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,9 @@ final class ReadEndpoints {
         if (known != null && known.status() == status && known.fresh() == fresh) {
             return known;
         }
-        Response yes = Response.json(HealthCodes.YES, StatusJson.of(status, program, now));
+        Response yes =
+                Response.json(
+                        HealthCodes.YES, StatusJson.of(status, program, now, node.isFenced()));
         Lsn position = StatusFacts.position(status);
         if (!position.isZero()) {
             yes = yes.with(POSITION_HEADER, position.toString());
@@ -124,13 +127,14 @@ final class ReadEndpoints {
     }
 
     Response live(Request request) {
-        return Response.json(
-                200,
+        Map<String, @Nullable Object> document =
                 LiveJson.of(
                         node.status(),
                         node.time().wall(),
                         node.time().nanos(),
-                        ProcessHandle.current().pid()));
+                        ProcessHandle.current().pid());
+        document.put("server_outdated", program.isServerOutdated());
+        return Response.json(200, document);
     }
 
     /// Whoever asks faster than anybody scrapes gets the page of a moment ago: to write it anew

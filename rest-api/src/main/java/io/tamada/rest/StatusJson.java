@@ -26,6 +26,11 @@ final class StatusJson {
 
     /// The document as a tree, keys in the order that is published.
     static Map<String, @Nullable Object> of(HaStatus status, HostProgram program, long now) {
+        return of(status, program, now, true);
+    }
+
+    static Map<String, @Nullable Object> of(
+            HaStatus status, HostProgram program, long now, boolean fenced) {
         Map<String, @Nullable Object> doc = new LinkedHashMap<>();
         doc.put("state", StatusFacts.state(status));
         switch (status.postgres()) {
@@ -63,7 +68,15 @@ final class StatusJson {
         }
         flag(doc, "watchdog_failed", status.watchdogFailed());
         log(doc, program);
-        doc.put("tamada", own(status));
+        Map<String, @Nullable Object> own = own(status);
+        flag(
+                own,
+                "unfenced",
+                !fenced
+                        && status.isLeaderAt(now)
+                        && status.postgres() instanceof LocalPostgres.Primary
+                        && !status.settings().paused());
+        doc.put("tamada", own);
         return doc;
     }
 

@@ -1,5 +1,8 @@
 package io.tamada.agent.log;
 
+import io.tamada.node.log.LogSink;
+import io.tamada.node.log.Redactor;
+import io.tamada.node.log.RotatingFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -90,7 +93,7 @@ public final class AgentLog implements AutoCloseable {
             case "patroni.api" -> OURS + ".rest";
             case "patroni.postgresql" -> OURS + ".pg";
             case "patroni.watchdog" -> OURS + ".pg.guard";
-            case "patroni.__main__", "patroni.config" -> OURS + ".agent";
+            case "patroni.__main__", "patroni.config" -> OURS + ".node";
             default -> name.replaceFirst("^patroni\\.dcs(\\.[a-z]+)?\\d?$", OURS + ".dcs$1");
         };
     }

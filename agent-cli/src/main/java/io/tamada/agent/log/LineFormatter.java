@@ -1,6 +1,7 @@
 package io.tamada.agent.log;
 
 import io.tamada.dcs.Json;
+import io.tamada.node.log.Redactor;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import io.tamada.node.log.Redactor;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

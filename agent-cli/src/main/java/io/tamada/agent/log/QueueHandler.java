@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import io.tamada.node.log.LogSink;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,5 +1,6 @@
 package io.tamada.agent.log;
 
+import io.tamada.node.log.LogSink;
 import java.io.PrintStream;
 
 /// Lines to a stream that others own, such as stderr.

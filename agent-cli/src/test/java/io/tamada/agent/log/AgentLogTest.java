@@ -3,6 +3,7 @@ package io.tamada.agent.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.node.log.Redactor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

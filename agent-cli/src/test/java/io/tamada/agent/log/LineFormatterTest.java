@@ -3,6 +3,7 @@ package io.tamada.agent.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.node.log.Redactor;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.tamada.agent.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.node.log.LogSink;
+import io.tamada.node.log.Redactor;
 import io.tamada.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;

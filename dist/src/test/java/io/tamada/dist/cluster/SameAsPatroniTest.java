@@ -174,6 +174,24 @@ class SameAsPatroniTest {
 
     @Test
     void theSameHistoryLooksTheSame() throws Exception {
+        bootstrap();
+        reloadAndRestart();
+        pauseAndCrash();
+        changeTheLeader();
+        slotsAndFailsafe();
+
+        assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void aStandbyClusterLooksTheSame() throws Exception {
+        bootstrap();
+        standbyCluster();
+
+        assertThat(differences).isEmpty();
+    }
+
+    private void bootstrap() throws Exception {
         etcd = clusters.etcd(folder);
         sites.add(site("patroni", Programs.patroni()));
         sites.add(site("tamada", Programs.tamada()));
@@ -186,13 +204,6 @@ class SameAsPatroniTest {
                     s.two().start(s.software());
                     s.cluster().awaitHealthy();
                 });
-        reloadAndRestart();
-        pauseAndCrash();
-        changeTheLeader();
-        slotsAndFailsafe();
-        standbyCluster();
-
-        assertThat(differences).isEmpty();
     }
 
     private void reloadAndRestart() throws Exception {
@@ -360,10 +371,12 @@ class SameAsPatroniTest {
                 "the demotion of the cluster",
                 s -> {
                     configure(s.one(), "standby_cluster", source(s.far()));
-                    awaitStatus(s.one(), "role", "standby_leader");
+                    Eventually.await(
+                            "the shutdown of the primary",
+                            () -> s.one().query("SELECT pg_is_in_recovery()").equals("t"));
                     configure(s.far(), "standby_cluster", null);
                     awaitCheck(s.far(), "/primary", 200);
-                    s.cluster().members().forEach(member -> awaitStatus(member, "timeline", "4"));
+                    s.cluster().members().forEach(member -> awaitStatus(member, "timeline", "2"));
                 });
         step(
                 "a switchover in the standby cluster",

@@ -35,6 +35,15 @@ public final class DcsProviders {
         }
     }
 
+    /// Only these providers, without a search.
+    public static DcsProviders of(DcsProvider... providers) {
+        DcsProviders given = new DcsProviders();
+        for (DcsProvider provider : providers) {
+            given.bySection.put(provider.section(), provider);
+        }
+        return given;
+    }
+
     /// The configuration sections that a backend is there for, sorted.
     public List<String> sections() {
         return List.copyOf(bySection.keySet());

@@ -74,7 +74,7 @@ public enum Rule {
             "waiting for end of recovery after bootstrap"),
     BOOTSTRAP_GUARD(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "arming the watchdog before the new cluster is announced"),
+            "activating the configured fencing before the new cluster is announced"),
     BOOTSTRAP_IDENTITY(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
             "announcing the system identifier of the new cluster"),
@@ -210,8 +210,8 @@ public enum Rule {
             "following a different leader because i am not the healthiest node: %s"),
 
     // ---- Leading
-    GUARD(Topic.LEADING, "arming the watchdog"),
-    GUARD_OFF_IN_PAUSE(Topic.LEADING, "disarming the watchdog in pause"),
+    GUARD(Topic.LEADING, "activating the configured fencing"),
+    GUARD_OFF_IN_PAUSE(Topic.LEADING, "deactivating fencing in pause"),
     DEMOTE_WITHOUT_WATCHDOG(Topic.LEADING, "demoting self because watchdog could not be activated"),
     NO_PROMOTION_WITHOUT_WATCHDOG(
             Topic.LEADING, "not promoting self because watchdog could not be activated"),

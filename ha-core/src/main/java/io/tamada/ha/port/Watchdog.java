@@ -34,6 +34,12 @@ public interface Watchdog extends AutoCloseable {
     /// True unless a watchdog is required and can't be had.
     boolean isHealthy();
 
+    /// Whether it would stop the server or the machine now. False for one that is switched off or
+    /// could not be started.
+    default boolean isFencing() {
+        return true;
+    }
+
     /// The agent ends. What is armed stays armed: it was not disabled because something may still
     /// be writable.
     @Override
@@ -78,6 +84,11 @@ public interface Watchdog extends AutoCloseable {
             }
 
             @Override
+            public boolean isFencing() {
+                return first.isFencing() || second.isFencing();
+            }
+
+            @Override
             public void close() {
                 first.close();
                 second.close();
@@ -102,6 +113,11 @@ public interface Watchdog extends AutoCloseable {
                 @Override
                 public boolean isHealthy() {
                     return true;
+                }
+
+                @Override
+                public boolean isFencing() {
+                    return false;
                 }
 
                 @Override

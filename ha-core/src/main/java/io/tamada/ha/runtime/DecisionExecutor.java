@@ -38,6 +38,7 @@ final class DecisionExecutor {
     private static final Duration FENCE = Duration.ofSeconds(5);
 
     private final World world;
+    private boolean unfenced;
     private final Observer observer;
     private final TaskSlot tasks;
     private final Requests requests;
@@ -124,7 +125,16 @@ final class DecisionExecutor {
             return true;
         }
         var timings = seen.settings().timings();
-        return world.watchdog().activate(timings.ttl(), timings.loopWait());
+        boolean allowed = world.watchdog().activate(timings.ttl(), timings.loopWait());
+        boolean wasUnfenced = unfenced;
+        unfenced = allowed && !world.watchdog().isFencing();
+        if (unfenced && !wasUnfenced) {
+            System.getLogger("io.tamada.ha")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "This member leads without fencing: it has neither a lease guard nor a watchdog. If the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)");
+        }
+        return allowed;
     }
 
     // ---- store

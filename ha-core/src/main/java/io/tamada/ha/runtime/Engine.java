@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ public final class Engine {
     /// How long a task that was cancelled may take to clean up when the agent ends.
     private static final Duration TASK_ENDS = Duration.ofSeconds(5);
 
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(10);
+
     private final World world;
     private final Observer observer;
     private final TaskSlot tasks;
@@ -59,6 +62,8 @@ public final class Engine {
     private final AtomicBoolean ownHeartbeat = new AtomicBoolean();
 
     private volatile long lastTurnNanos;
+    private volatile boolean leaving;
+    private volatile @Nullable Thread turning;
     private volatile Threads.@Nullable Running loopThread;
     private volatile Threads.@Nullable Running renewerThread;
 
@@ -123,6 +128,7 @@ public final class Engine {
     // ---- the loop's thread
 
     private void run() {
+        turning = Thread.currentThread();
         int code = FAILED;
         try (Subscription _ = world.store().watch(this::hint);
                 Subscription _ = world.postgres().onChange(this::postgresChanged)) {
@@ -245,8 +251,28 @@ public final class Engine {
     // ---- from other threads
 
     public void leave() {
+        leaving = true;
         observer.leave();
         world.mailbox().post(WakeReason.SHUTDOWN);
+    }
+
+    /// Aborts, but lets a shutdown that was asked for finish first.
+    public void close() {
+        if (leaving && loopThread != null) {
+            if (Thread.currentThread().equals(turning)) {
+                // A listener: the shutdown can only go on when it returns.
+                return;
+            }
+            boolean finished =
+                    ended.thenApply(_ -> true)
+                            .completeOnTimeout(
+                                    false, HANDOVER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .join();
+            if (finished) {
+                return;
+            }
+        }
+        abort();
     }
 
     public void abort() {

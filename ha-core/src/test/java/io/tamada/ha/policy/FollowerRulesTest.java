@@ -40,8 +40,8 @@ class FollowerRulesTest {
     void a_standby_that_does_not_stream_yet_looks_again_soon() {
         Given member = given().postgres(standby(1, 1000, upstreamOf("b"), null));
 
-member.turn().holds(Rule.FOLLOWS).holdsFor(Duration.ofMillis(200));
-member.later(Duration.ofSeconds(5)).turn().holdsFor(Duration.ofSeconds(1));
+        member.turn().holds(Rule.FOLLOWS).holdsFor(Duration.ofMillis(200));
+        member.later(Duration.ofSeconds(5)).turn().holdsFor(Duration.ofSeconds(1));
     }
 
     // ---- logical slots

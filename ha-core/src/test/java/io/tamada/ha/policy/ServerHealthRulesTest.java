@@ -107,7 +107,7 @@ class ServerHealthRulesTest {
                 .turn()
                 .holds(Rule.STILL_STARTING);
         leader().starting(false, HOUR)
-                .stalledFor(Duration.ofSeconds(300))
+                .stalledFor(Duration.ofMinutes(5))
                 .turn()
                 .ends(Rule.START_TOO_SLOW);
         given().iLead().starting(false, HOUR).stalledFor(HOUR).turn().ends(Rule.RESTART_HUNG);

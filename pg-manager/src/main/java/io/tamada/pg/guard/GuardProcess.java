@@ -4,40 +4,19 @@ import io.tamada.pg.process.CommandRunner;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The program that guards: finds it, starts it, waits until it is on duty.
+/// The program that guards: starts it, and waits until it is on duty.
 final class GuardProcess {
 
-    private static final String NAME = "lease-guard";
     private static final Duration READY_MAX = Duration.ofSeconds(5);
 
     private GuardProcess() {}
-
-    /// The program: in the distribution this agent was started from, else on the PATH.
-    static Optional<Path> find() {
-        String home = System.getProperty("tamada.home");
-        if (home != null) {
-            Path own = Path.of(home, "libexec", NAME);
-            if (Files.isExecutable(own)) {
-                return Optional.of(own);
-            }
-        }
-        String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-        return List.of(path.split(File.pathSeparator, -1)).stream()
-                .filter(folder -> !folder.isEmpty())
-                .map(folder -> Path.of(folder, NAME))
-                .filter(Files::isExecutable)
-                .findFirst();
-    }
 
     /// Starts a guard; when this returns it is on duty.
     ///

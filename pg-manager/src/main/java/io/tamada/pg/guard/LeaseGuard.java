@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A tiny process outside the agent that stops PostgreSQL before the lease's edge, when the agent
@@ -76,7 +75,11 @@ public final class LeaseGuard implements Watchdog {
 
     /// Whether its program can be found.
     public static boolean isInstalled() {
-        return GuardProcess.find().isPresent();
+        try (GuardProgram _ = GuardProgram.find()) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private synchronized void open() {
@@ -114,21 +117,20 @@ public final class LeaseGuard implements Watchdog {
             if (closed || published == null) {
                 return false;
             }
-            Optional<Path> program = GuardProcess.find();
-            if (!SystemTime.countsSuspend() || program.isEmpty()) {
+            if (!SystemTime.countsSuspend()) {
                 complain(
-                        program.isEmpty()
-                                ? "its program lease-guard is neither in libexec of the"
-                                        + " distribution nor on the PATH"
-                                : "the clock it goes by can't be read without native access"
-                                        + " (--enable-native-access=ALL-UNNAMED)");
+                        "its clock can't be read without native access (--enable-native-access=ALL-UNNAMED)");
                 return false;
             }
-            try {
+            try (GuardProgram program = GuardProgram.find()) {
                 long generation = time.nanos();
                 Process started =
                         GuardProcess.start(
-                                program.get(), published, generation, dataDirectory, serverProgram);
+                                program.path(),
+                                published,
+                                generation,
+                                dataDirectory,
+                                serverProgram);
                 // The new one is on duty; now the old one may go.
                 published.succeed(generation);
                 process = started;
@@ -262,13 +264,23 @@ public final class LeaseGuard implements Watchdog {
         return mode != Mode.REQUIRED || (now != null && now.isAlive());
     }
 
-    /// The process stays: it ends by itself when nothing is armed and this agent is gone.
+    @Override
+    public boolean isFencing() {
+        Process now = process;
+        return now != null && now.isAlive();
+    }
+
+    /// An armed guard stays on duty, and stops the server when the lease expires.
     @Override
     public synchronized void close() {
         closed = true;
         GuardFile published = file;
         if (published != null) {
             published.close(!armed);
+        }
+        Process now = process;
+        if (now != null && !armed) {
+            now.destroyForcibly();
         }
     }
 }

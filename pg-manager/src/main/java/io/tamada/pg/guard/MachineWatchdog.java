@@ -258,6 +258,11 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     @Override
+    public synchronized boolean isFencing() {
+        return device != null;
+    }
+
+    @Override
     public synchronized void close() {
         WatchdogDevice armed = device;
         device = null;

@@ -1,8 +1,9 @@
 package io.tamada.testkit.cluster;
 
-import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
@@ -11,26 +12,18 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.node.NodeException;
+import io.tamada.node.TamadaNode;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
-import io.tamada.rest.HttpPeerClient;
-import io.tamada.rest.PeerSettings;
-import io.tamada.rest.RestServer;
-import io.tamada.rest.RestSettings;
 import io.tamada.testkit.FreePorts;
 import io.tamada.testkit.InMemoryStore;
-import io.tamada.testkit.StoreNetwork;
-import io.tamada.testkit.Waiter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One member of a test's cluster: a PostgreSQL server and the agent that keeps it.
@@ -43,12 +36,10 @@ public final class Member {
     private final MemberName name;
     private final int port = FreePorts.next();
     private final PostgresSettings postgres;
-    private final RestSettings rest;
-    private final InMemoryStore store;
+    private final Map<String, Object> configuration;
+    private final MemoryDcs dcs;
     private final TimeSource time;
-    private final ConfigDocument dynamic;
-    private @Nullable HaAgent agent;
-    private @Nullable RestServer server;
+    private @Nullable TamadaNode node;
 
     Member(
             MemberName name,
@@ -58,91 +49,86 @@ public final class Member {
             TimeSource time,
             ConfigDocument dynamic) {
         this.name = name;
-        this.store = store;
         this.time = time;
-        this.dynamic = dynamic;
-        this.rest =
-                RestSettings.of(
-                        ConfigDocument.of(Map.of("listen", "127.0.0.1:" + FreePorts.next())));
-        this.postgres =
-                PostgresSettings.of(
+        dcs = new MemoryDcs(store, time);
+        Map<String, Object> settings = settings(folder, programs);
+        postgres =
+                PostgresSettings.of(SCOPE, name, ConfigDocument.of(settings), ConfigDocument.EMPTY);
+        String rest = "127.0.0.1:" + FreePorts.next();
+        configuration =
+                Map.of(
+                        "scope",
                         SCOPE,
-                        name,
-                        ConfigDocument.of(settings(folder, programs)),
-                        ConfigDocument.of(
-                                Map.of(
-                                        "initdb",
-                                        List.of(
-                                                Map.of("encoding", "UTF8"),
-                                                Map.of("locale", "C")))));
+                        "name",
+                        name.value(),
+                        MemoryDcs.SECTION,
+                        Map.of("name", SCOPE),
+                        "restapi",
+                        Map.of("listen", rest, "connect_address", rest),
+                        "watchdog",
+                        Map.of("mode", "off"),
+                        "postgresql",
+                        settings,
+                        "bootstrap",
+                        Map.of(
+                                "dcs",
+                                dynamic.root(),
+                                "initdb",
+                                List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
     }
 
     private Map<String, Object> settings(Path folder, Path programs) {
         Map<String, Object> replication =
                 Map.of("username", "replicator", "password", PostgresCluster.PASSWORD);
         return Map.of(
-                "listen", "127.0.0.1:" + port,
-                "data_dir", folder.resolve("data").toString(),
-                "bin_dir", programs.toString(),
-                "pgpass", folder.resolve("pgpass").toString(),
+                "listen",
+                "127.0.0.1:" + port,
+                "connect_address",
+                "127.0.0.1:" + port,
+                "data_dir",
+                folder.resolve("data").toString(),
+                "bin_dir",
+                programs.toString(),
+                "pgpass",
+                folder.resolve("pgpass").toString(),
                 // Data of a test needs no disk.
-                "parameters", Map.of("unix_socket_directories", folder.toString(), "fsync", "off"),
+                "parameters",
+                Map.of("unix_socket_directories", folder.toString(), "fsync", "off"),
                 "authentication",
+                Map.of(
+                        "superuser",
                         Map.of(
-                                "superuser",
-                                Map.of(
-                                        "username",
-                                        PostgresCluster.USER,
-                                        "password",
-                                        PostgresCluster.PASSWORD),
-                                "replication",
-                                replication));
+                                "username",
+                                PostgresCluster.USER,
+                                "password",
+                                PostgresCluster.PASSWORD),
+                        "replication",
+                        replication));
     }
 
     /// Starts a member that isn't running: a new one, or one that was killed. Returns at once.
     public synchronized void start() {
-        if (agent != null) {
+        if (node != null) {
             throw new IllegalStateException(name + " is running already");
         }
         try {
-            HaAgent started =
-                    HaAgent.builder()
-                            .scope(SCOPE)
-                            .member(MemberSettings.of(name, rest.apiUrl(), postgres.connUrl()))
-                            .store(
-                                    store.dcs(
-                                            name, TTL, Waiter.sleeping(time), StoreNetwork.PERFECT))
-                            .postgres(new PostgresManager(postgres, time))
-                            .peers(new HttpPeerClient(PeerSettings.NONE))
-                            .time(time)
-                            .config(dynamic)
-                            .build();
-            server = RestServer.start(rest, started, () -> {});
-            started.start();
-            agent = started;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            node = TamadaNode.fromConfig(configuration).providers(DcsProviders.of(dcs)).start();
+        } catch (NodeException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while starting " + name, e);
         }
     }
 
     /// Ends agent and server at once, as when the machine loses its power. Their data stays.
     public synchronized void kill() {
-        HaAgent running = agent;
+        TamadaNode running = node;
         if (running == null) {
             return;
         }
-        agent = null;
-        running.close();
-        // A server that it is starting at this moment would outlive the kill, and a copy that it
-        // makes would go on growing.
-        int _ =
-                running.ended()
-                        .toCompletableFuture()
-                        .completeOnTimeout(1, TO_KILL.toSeconds(), TimeUnit.SECONDS)
-                        .join();
-        if (server != null) {
-            server.close();
-        }
+        node = null;
+        running.detach();
         try (PostgresManager killer = new PostgresManager(postgres, time)) {
             if (!killer.fence(Deadline.after(time, TO_KILL))) {
                 throw new IllegalStateException("the server of " + name + " can't be ended");
@@ -153,23 +139,21 @@ public final class Member {
     /// Asks this member to leave its role to another, if it leads and isn't asked already: a wish
     /// is dropped while nobody else is fit.
     synchronized void handOver() {
-        HaAgent running = agent;
-        if (running == null || !isPrimary()) {
+        if (!isPrimary()) {
             return;
         }
         Deadline by = Deadline.after(time, TTL);
-        try {
+        try (DistributedConfigStore store = dcs.connect(MemberName.of("operator"), TTL)) {
             boolean isAsked =
-                    !(running.store().read(by) instanceof ReadResult.Seen(ClusterView view))
+                    !(store.read(by) instanceof ReadResult.Seen(ClusterView view))
                             || view.failover() != null;
             if (!isAsked) {
                 WriteResult _ =
-                        running.store()
-                                .write(
-                                        new DcsEntry.Failover(
-                                                new FailoverRequest.Switchover(name, null, null)),
-                                        Precondition.whatever(),
-                                        by);
+                        store.write(
+                                new DcsEntry.Failover(
+                                        new FailoverRequest.Switchover(name, null, null)),
+                                Precondition.whatever(),
+                                by);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -209,7 +193,7 @@ public final class Member {
     }
 
     private synchronized @Nullable HaStatus status() {
-        return agent == null ? null : agent.status();
+        return node == null ? null : node.status().details();
     }
 
     @Override

@@ -1,0 +1,89 @@
+package io.tamada.agent;
+
+import io.tamada.agent.log.AgentLog;
+import io.tamada.agent.log.LogSettings;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.node.NodeHost;
+import io.tamada.node.log.Redactor;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What the `tamada` process adds to a node: its log, and notifications to systemd.
+final class AgentHost implements NodeHost, AutoCloseable {
+
+    private final PrintStream err;
+    private final SystemdNotifier systemd;
+    private volatile @Nullable AgentLog log;
+    private volatile boolean handlesSignals;
+
+    AgentHost(PrintStream err, Map<String, String> environment) {
+        this.err = err;
+        systemd = new SystemdNotifier(environment.get("NOTIFY_SOCKET"));
+    }
+
+    @Override
+    public void configure(LocalConfiguration configuration) throws IOException {
+        LogSettings settings = LogSettings.of(configuration.document().section("log"));
+        Redactor redactor = new Redactor(configuration.secrets());
+        AgentLog open = log;
+        try {
+            if (open == null) {
+                log = AgentLog.start(settings, redactor, err);
+            } else {
+                open.configure(settings, redactor);
+            }
+        } catch (IOException e) {
+            throw new IOException("log.dir: the log can't be written: " + e, e);
+        }
+    }
+
+    /// Only now is the service ready: an earlier SIGHUP would end the process.
+    void signalsAreHandled() {
+        handlesSignals = true;
+        ready();
+    }
+
+    @Override
+    public void ready() {
+        if (handlesSignals) {
+            systemd.ready();
+        }
+    }
+
+    @Override
+    public void reloading() {
+        systemd.reloading();
+    }
+
+    @Override
+    public void stopping() {
+        systemd.stopping();
+    }
+
+    @Override
+    public int logQueueSize() {
+        AgentLog open = log;
+        return open == null ? 0 : open.queueSize();
+    }
+
+    @Override
+    public long logRecordsLost() {
+        AgentLog open = log;
+        return open == null ? 0 : open.recordsLost();
+    }
+
+    /// Ends the log.
+    ///
+    /// @return whether every line was written
+    boolean finishLog() {
+        AgentLog open = log;
+        return open == null || open.finish();
+    }
+
+    @Override
+    public void close() {
+        boolean _ = finishLog();
+    }
+}

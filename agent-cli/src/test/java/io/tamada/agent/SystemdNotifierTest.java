@@ -1,0 +1,70 @@
+package io.tamada.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What systemd hears of, on a real datagram socket.
+class SystemdNotifierTest {
+
+    @TempDir private Path directory;
+
+    @Test
+    void eachStateIsOneMessage() throws Throwable {
+        hearsAll(directory.resolve("notify").toString());
+    }
+
+    @Test
+    void theAbstractNamespaceIsMeantByAnAt() throws Throwable {
+        hearsAll("@tamada-notice-" + ProcessHandle.current().pid());
+    }
+
+    private static void hearsAll(String path) throws Throwable {
+        try (NotifySocket manager = new NotifySocket(path)) {
+            SystemdNotifier notice = new SystemdNotifier(path);
+            notice.ready();
+            assertThat(manager.next()).isEqualTo("READY=1");
+            notice.reloading();
+            String first = manager.next();
+            notice.reloading();
+            assertThat(first).matches("RELOADING=1\nMONOTONIC_USEC=[1-9]\\d+");
+            assertThat(micros(manager.next())).isGreaterThanOrEqualTo(micros(first));
+            notice.ready();
+            notice.stopping();
+            assertThat(manager.next()).isEqualTo("READY=1");
+            assertThat(manager.next()).isEqualTo("STOPPING=1");
+            assertThat(manager.next()).isEmpty();
+        }
+    }
+
+    private static long micros(String message) {
+        return Long.parseLong(message.substring(message.lastIndexOf('=') + 1));
+    }
+
+    @Test
+    void aMessageWithoutAListenerIsDropped() throws Throwable {
+        String path = directory.resolve("late").toString();
+        SystemdNotifier notice = new SystemdNotifier(path);
+        notice.ready();
+        try (NotifySocket manager = new NotifySocket(path)) {
+            notice.stopping();
+            assertThat(manager.next()).isEqualTo("STOPPING=1");
+            assertThat(manager.next()).isEmpty();
+        }
+    }
+
+    @Test
+    void nothingIsSentWithoutAnAddressOrToATruncatedOne() throws Throwable {
+        String name = "@tamada-long-" + ProcessHandle.current().pid();
+        String longest = name + "x".repeat(107 - name.length());
+        try (NotifySocket manager = new NotifySocket(longest)) {
+            new SystemdNotifier(null).ready();
+            new SystemdNotifier(longest + "x".repeat(100)).ready();
+            new SystemdNotifier(longest).stopping();
+            assertThat(manager.next()).isEqualTo("STOPPING=1");
+            assertThat(manager.next()).isEmpty();
+        }
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.agent.generate;
-
-import org.jspecify.annotations.NullMarked;

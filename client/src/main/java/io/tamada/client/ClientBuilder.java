@@ -1,0 +1,83 @@
+package io.tamada.client;
+
+import io.tamada.client.internal.ClientSettings;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.Pauses;
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.GivenSettings;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Configures and opens a [ClusterClient].
+public final class ClientBuilder {
+
+    private final Function<DcsProviders, ConfigurationReader> reader;
+    private @Nullable String scope;
+    private @Nullable Integer group;
+    private @Nullable DcsProviders providers;
+    private ProgressListener progress = ProgressListener.NONE;
+
+    ClientBuilder(Function<DcsProviders, ConfigurationReader> reader) {
+        this.reader = reader;
+    }
+
+    /// The cluster's name. Default: `scope` of the configuration.
+    public ClientBuilder scope(String name) {
+        scope = name;
+        return this;
+    }
+
+    /// The Citus group. Default: that of the configuration.
+    public ClientBuilder group(int number) {
+        group = number;
+        return this;
+    }
+
+    /// The DCS backends to choose from. Default: those on the class path.
+    public ClientBuilder providers(DcsProviders backends) {
+        providers = backends;
+        return this;
+    }
+
+    /// Follows long operations. Default: nobody does.
+    public ClientBuilder progress(ProgressListener listener) {
+        progress = listener;
+        return this;
+    }
+
+    /// Reads the configuration. The DCS is contacted with the first call.
+    ///
+    /// @throws ClientException when the configuration is unusable
+    public ClusterClient open() {
+        DcsProviders backends =
+                providers != null
+                        ? providers
+                        : DcsProviders.visibleTo(ClientBuilder.class.getClassLoader());
+        GivenSettings given = reader.apply(backends).given();
+        if (!given.findings().isEmpty()) {
+            throw new ClientException(given.findings().getFirst().toString());
+        }
+        ClientSettings settings = new ClientSettings(given.document(), null);
+        String name = scope != null ? scope : settings.scope();
+        if (name == null) {
+            throw new ClientException("No cluster is named: set 'scope' in the configuration");
+        }
+        String _ = settings.storeSection(backends.sections());
+        TimeSource time = new SystemTime();
+        HttpMemberApi api = new HttpMemberApi(settings.restAccess(false), progress, time);
+        ClusterDcs dcs =
+                new ClusterDcs(
+                        name,
+                        group != null ? group : settings.citusGroup(),
+                        settings,
+                        backends,
+                        time);
+        return new ClusterClient(
+                new ClusterAccess(dcs, api, time, Pauses::inRealTime, progress), api);
+    }
+}

@@ -1,0 +1,75 @@
+package io.tamada.client;
+
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.Pauses;
+import io.tamada.ha.dcs.Subscription;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/// Reads the DCS when it reports a change, and regularly in case a report is lost.
+final class ClusterWatch implements Subscription {
+
+    private static final System.Logger LOG = System.getLogger(ClusterWatch.class.getName());
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private final ClusterDcs dcs;
+    private final Consumer<ClusterState> listener;
+    private final Semaphore changed = new Semaphore(1);
+    private final Subscription hints;
+    private final Thread thread;
+    private volatile boolean closed;
+
+    ClusterWatch(ClusterDcs dcs, Consumer<ClusterState> listener) {
+        this.dcs = dcs;
+        this.listener = listener;
+        hints = dcs.watch(_ -> changed.release());
+        thread = Thread.ofVirtual().name("tamada-watch").start(this::follow);
+    }
+
+    private void follow() {
+        List<Object> reported = null;
+        while (!closed && Pauses.inRealTime(POLL_INTERVAL, changed)) {
+            changed.drainPermits();
+            try {
+                ClusterState state = ClusterState.of(dcs.look());
+                List<Object> now = withoutPositions(state);
+                if (!now.equals(reported)) {
+                    reported = now;
+                    listener.accept(state);
+                }
+            } catch (ClientException e) {
+                LOG.log(System.Logger.Level.DEBUG, "The watch goes on: {0}", e.getMessage());
+            } catch (RuntimeException e) {
+                LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
+            }
+        }
+    }
+
+    private static List<Object> withoutPositions(ClusterState state) {
+        return List.of(
+                state.paused(),
+                state.members().stream()
+                        .map(m ->
+                                Arrays.asList(
+                                        m.name(),
+                                        m.role(),
+                                        m.state(),
+                                        m.address(),
+                                        m.details().role(),
+                                        m.details().timeline(),
+                                        m.details().tags(),
+                                        m.details().isRestartPending(),
+                                        m.details().alarm()))
+                        .toList());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        hints.close();
+        thread.interrupt();
+    }
+}

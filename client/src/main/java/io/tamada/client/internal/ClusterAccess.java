@@ -1,0 +1,70 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.ProgressListener;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/// What an operation works with: a cluster's DCS, its members' REST APIs, time, and who follows the
+/// progress.
+public record ClusterAccess(
+        ClusterDcs dcs, MemberApi api, TimeSource time, Pauses pauses, ProgressListener progress) {
+
+    /// @throws InvalidRequest when there is no such member
+    public MemberStatus member(String name) {
+        List<MemberStatus> all = dcs.look().members();
+        return all.stream()
+                .filter(member -> member.name().value().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new InvalidRequest(
+                                "%s is not a member of cluster %s; its members are %s"
+                                        .formatted(name, dcs.name(), names(all))));
+    }
+
+    public static String names(List<MemberStatus> members) {
+        return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
+    }
+
+    public List<MemberFacts> facts(List<MemberStatus> members) {
+        return MemberFacts.of(members, api, time);
+    }
+
+    public MemberFacts facts(MemberStatus member) {
+        return facts(List.of(member)).getFirst();
+    }
+
+    /// Polls until a condition holds.
+    ///
+    /// @return false when the timeout is over first, or the wait was interrupted
+    public boolean await(
+            String what, Duration timeout, Duration interval, BooleanSupplier condition) {
+        Deadline deadline = Deadline.after(time, timeout);
+        try {
+            while (!condition.getAsBoolean()) {
+                progress.waiting(what);
+                if (deadline.hasPassed() || !pauses.pause(interval)) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            progress.waiting("");
+        }
+    }
+
+    /// ISO 8601, as the REST API takes it: `2050-01-01T12:00:00+02:00`; a fraction only where there
+    /// is one.
+    public static String iso(OffsetDateTime moment) {
+        String fraction = moment.getNano() / 1000 == 0 ? "" : ".SSSSSS";
+        return DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx", Locale.ROOT)
+                .format(moment);
+    }
+}

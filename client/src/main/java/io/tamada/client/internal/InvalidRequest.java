@@ -1,0 +1,13 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.ClientException;
+
+/// A request that does not fit the cluster's state. Nothing was sent.
+public final class InvalidRequest extends ClientException {
+
+    private static final long serialVersionUID = 1L;
+
+    public InvalidRequest(String reason) {
+        super(reason);
+    }
+}

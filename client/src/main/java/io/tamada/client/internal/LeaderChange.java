@@ -1,0 +1,264 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.SwitchoverCheck;
+import io.tamada.client.SwitchoverRequest;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Versioned;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Switchover and failover.
+///
+/// @param view the cluster as the caller saw it; the leader refuses a switchover if it has changed
+///   since
+public record LeaderChange(ClusterAccess access, GroupView view) {
+
+    /// The answer comes after twice the greater of this and `loop_wait`.
+    private static final Duration ROUND = Duration.ofSeconds(10);
+
+    private static final Duration SLACK = Duration.ofSeconds(30);
+    private static final int JOURNAL_ENTRIES = 20;
+
+    /// @throws InvalidRequest when there is none
+    public MemberStatus leader() {
+        MemberName name = view.leaderName();
+        if (name == null) {
+            throw new InvalidRequest("This cluster has no leader");
+        }
+        return published(name);
+    }
+
+    private MemberStatus published(MemberName name) {
+        MemberStatus member = view.view().member(name);
+        return member == null ? MemberStatus.builder(name).build() : member;
+    }
+
+    /// The members that may be asked to lead.
+    public List<String> candidates(String action) {
+        List<String> names =
+                view.members().stream()
+                        .filter(m -> !view.isLeader(m) && !m.tags().noFailover())
+                        .map(m -> m.name().value())
+                        .sorted()
+                        .toList();
+        if (names.isEmpty()) {
+            throw new InvalidRequest("No candidates found to %s to".formatted(action));
+        }
+        return names;
+    }
+
+    /// @param name null for any
+    public void requireCandidate(String action, @Nullable String name) {
+        List<String> candidates = candidates(action);
+        if (name != null && !candidates.contains(name)) {
+            boolean leads = name.equals(String.valueOf(view.leaderName()));
+            throw new InvalidRequest(
+                    (leads
+                                    ? "Member %s is already the leader of cluster %s"
+                                    : "Member %s does not exist in cluster %s or is tagged as nofailover")
+                            .formatted(name, access.dcs().name()));
+        }
+    }
+
+    /// @throws InvalidRequest when the switchover can't be asked for
+    public void validate(SwitchoverRequest request) {
+        MemberStatus leader = leader();
+        Duration gap = request.maxGap();
+        if (gap != null && gap.toSeconds() < 1) {
+            throw new InvalidRequest("--max-gap: at least a second is needed");
+        }
+        if (gap != null) {
+            requireTamada(access.facts(leader));
+        }
+        requireCandidate("switchover", request.candidate());
+        if (request.at() != null && view.settings().paused()) {
+            throw new InvalidRequest("Can't schedule switchover in the paused state");
+        }
+    }
+
+    /// Patroni would ignore the limit.
+    private static void requireTamada(MemberFacts leader) {
+        if (!leader.answered()) {
+            throw new InvalidRequest("The leader can't be asked: " + leader.problem());
+        }
+        if (!leader.isTamada()) {
+            throw new InvalidRequest(
+                    "--max-gap: the leader %s runs %s, which can't keep to it"
+                            .formatted(leader.name(), leader.agent()));
+        }
+    }
+
+    public SwitchoverCheck check(SwitchoverRequest request) {
+        validate(request);
+        MemberName successor = successor(request);
+        List<MemberStatus> asked =
+                view.members().stream()
+                        .filter(m ->
+                                !view.isLeader(m)
+                                        && (successor == null || m.name().equals(successor)))
+                        .toList();
+        return new SwitchoverDryRun(
+                        view,
+                        access.facts(leader()),
+                        access.facts(asked),
+                        successor,
+                        access.dcs().readTakes())
+                .result();
+    }
+
+    private static @Nullable MemberName successor(SwitchoverRequest request) {
+        return request.candidate() == null ? null : MemberName.of(request.candidate());
+    }
+
+    public OperationResult switchover(SwitchoverRequest request) {
+        validate(request);
+        MemberStatus leader = leader();
+        OffsetDateTime at = request.at();
+        Duration gap = request.maxGap();
+        Map<String, Object> body = new LinkedHashMap<>();
+        if (request.candidate() != null) {
+            body.put("candidate", request.candidate());
+        }
+        body.put("leader", leader.name().value());
+        if (at != null) {
+            body.put("scheduled_at", ClusterAccess.iso(at));
+        }
+        if (gap != null) {
+            body.put("max_gap", gap.toSeconds());
+        }
+        Duration timeout = timeout().plus(gap == null ? Duration.ZERO : gap);
+        RestReply reply = access.api().call(leader, "POST", "switchover", body, timeout);
+        if (reply instanceof RestReply.Answered(int status, _) && status == 501) {
+            // Old versions of Patroni know it under the other name.
+            reply = access.api().call(leader, "POST", "failover", body, timeout);
+        }
+        FailoverRequest.Schedule schedule =
+                at == null
+                        ? null
+                        : new FailoverRequest.Schedule(ClusterAccess.iso(at), at.toInstant());
+        return result(
+                "switchover",
+                leader,
+                reply,
+                new FailoverRequest.Switchover(leader.name(), successor(request), schedule, gap));
+    }
+
+    public OperationResult failover(String candidate) {
+        requireCandidate("failover", candidate);
+        MemberName name = MemberName.of(candidate);
+        MemberStatus asked = Objects.requireNonNullElse(view.leader(), published(name));
+        RestReply reply =
+                access.api()
+                        .call(asked, "POST", "failover", Map.of("candidate", candidate), timeout());
+        return result("failover", asked, reply, new FailoverRequest.Failover(name));
+    }
+
+    private Duration timeout() {
+        Duration loopWait = view.settings().timings().loopWait();
+        return (loopWait.compareTo(ROUND) > 0 ? loopWait : ROUND).multipliedBy(2).plus(SLACK);
+    }
+
+    /// @param direct is written to the DCS if the member is unreachable
+    private OperationResult result(
+            String action, MemberStatus asked, RestReply reply, FailoverRequest direct) {
+        return switch (reply) {
+            case RestReply.Answered(int status, String text) when status == 200 || status == 202 ->
+                    new OperationResult(status == 200 ? Outcome.DONE : Outcome.ACCEPTED, text);
+            case RestReply.Answered(_, String text) when text.contains("status unknown") ->
+                    new OperationResult(Outcome.UNKNOWN, reply.details());
+            case RestReply.Answered(int status, _) ->
+                    new OperationResult(
+                            Outcome.REFUSED,
+                            reply.details() + (status == 503 ? reason(asked) : ""));
+            // It may be under way: writing the key as well could move the role twice.
+            case RestReply.Silent _ -> new OperationResult(Outcome.UNKNOWN, reply.details());
+            case RestReply.Unreachable(String problem) -> writeDirectly(action, problem, direct);
+        };
+    }
+
+    /// The answer names no reason; the journal of a Tamada leader does.
+    private String reason(MemberStatus leader) {
+        try {
+            if (access.api().get(leader, "journal?limit=" + JOURNAL_ENTRIES)
+                            instanceof RestReply.Answered(int status, String body)
+                    && status == 200
+                    && Json.parse(body) instanceof List<?> entries) {
+                for (Object entry : entries.reversed()) {
+                    if (entry instanceof Map<?, ?> fields
+                            && "clear_request".equals(fields.get("rule"))) {
+                        return "\n" + fields.get("decision");
+                    }
+                }
+            }
+        } catch (JsonException e) {
+            access.progress().warning("the leader's journal can't be read");
+        }
+        return "";
+    }
+
+    private OperationResult writeDirectly(String action, String problem, FailoverRequest request) {
+        access.progress().warning(problem);
+        access.progress()
+                .step("Could not %s using Patroni api, falling back to DCS".formatted(action));
+        return switch (access.dcs()
+                .write(new DcsEntry.Failover(request), Precondition.whatever())) {
+            case WriteResult.Applied _ ->
+                    new OperationResult(Outcome.ACCEPTED, "Initialized " + action + " from DCS");
+            case WriteResult.Refused(String reason) -> new OperationResult(Outcome.REFUSED, reason);
+            case WriteResult.Unknown(String why) -> new OperationResult(Outcome.UNKNOWN, why);
+        };
+    }
+
+    /// Cancels a scheduled switchover.
+    public OperationResult cancel() {
+        Versioned<FailoverRequest> asked = view.view().failover();
+        if (asked == null
+                || !(asked.value() instanceof FailoverRequest.Switchover(_, _, var at, _)
+                        && at != null)) {
+            return new OperationResult(Outcome.DONE, "No pending scheduled switchover");
+        }
+        for (MemberStatus member : view.leaderFirst()) {
+            RestReply reply =
+                    access.api().call(member, "DELETE", "switchover", null, MemberApi.SHORT);
+            if (!(reply instanceof RestReply.Answered(int status, String body))) {
+                access.progress().warning(reply.details());
+            } else if (status == 200 || status == 404) {
+                return status == 200
+                        ? new OperationResult(Outcome.DONE, "Success: " + body)
+                        : new OperationResult(Outcome.REFUSED, "Failed: " + body);
+            } else {
+                access.progress()
+                        .step(
+                                "Failed: member %s, status code=%d, (%s)"
+                                        .formatted(member.name(), status, body));
+            }
+        }
+        access.progress()
+                .step("Could not find any accessible member of cluster " + access.dcs().name());
+        return switch (access.dcs()
+                .write(new DcsEntry.Failover(null), Precondition.at(asked.revision()))) {
+            case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");
+            case WriteResult.Refused(String reason) ->
+                    throw new InvalidRequest(
+                            "The request changed meanwhile and was left as it is (" + reason + ")");
+            case WriteResult.Unknown(String problem) ->
+                    throw new ClientException(
+                            "The store did not confirm (" + problem + "): look with 'list'");
+        };
+    }
+}

@@ -1,0 +1,174 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Values;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Restart and reload of members. The messages are those of `patronictl`.
+public record MemberOperations(ClusterAccess access) {
+
+    private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
+
+    /// What a restart may take beyond the timeout of its start: a checkpoint, the shutdown, handing
+    /// over synchronous replication.
+    private static final Duration SLACK = Duration.ofMinutes(10);
+
+    /// After this a standby is restarted although it has not caught up.
+    private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
+
+    /// A validated restart.
+    ///
+    /// @param timeout for the answer
+    public record RestartRequest(Map<String, Object> body, Duration timeout) {}
+
+    static void requireVersion(@Nullable String version) {
+        if (version != null && !VERSION.matcher(version).matches()) {
+            throw new InvalidRequest(
+                    "Invalid PostgreSQL version format: X.Y or X.Y.Z is accepted: " + version);
+        }
+    }
+
+    /// @param startTimeout as in `30` or `5min`; null for `primary_start_timeout`
+    public RestartRequest request(RestartOptions options, @Nullable String startTimeout) {
+        requireVersion(options.olderThan());
+        ClusterSettings settings = access.dcs().look().settings();
+        Map<String, Object> body = new LinkedHashMap<>();
+        if (options.pendingOnly()) {
+            body.put("restart_pending", true);
+        }
+        if (options.olderThan() != null) {
+            body.put("postgres_version", options.olderThan());
+        }
+        if (options.at() != null) {
+            if (settings.paused()) {
+                throw new InvalidRequest("Can't schedule restart in the paused state");
+            }
+            body.put("schedule", ClusterAccess.iso(options.at()));
+        }
+        if (startTimeout != null) {
+            body.put("timeout", startTimeout);
+        }
+        long seconds =
+                Values.seconds(startTimeout).orElse(settings.primaryStartTimeout().toSeconds());
+        return new RestartRequest(
+                body, options.at() != null ? MemberApi.SHORT : SLACK.plusSeconds(seconds));
+    }
+
+    public OperationResult restart(MemberStatus member, RestartRequest request) {
+        RestReply reply =
+                access.api().call(member, "POST", "restart", request.body(), request.timeout());
+        return switch (reply.statusOrZero()) {
+            case 200 ->
+                    new OperationResult(
+                            Outcome.DONE, "Success: restart on member " + member.name());
+            case 202 ->
+                    new OperationResult(
+                            Outcome.ACCEPTED,
+                            "Success: restart scheduled on member " + member.name());
+            case 409 ->
+                    new OperationResult(
+                            Outcome.REFUSED,
+                            "Failed: another restart is already scheduled on member "
+                                    + member.name());
+            default -> failed("restart", member, reply);
+        };
+    }
+
+    /// Restarts members in place, and stops at one that does not come back: what keeps it from
+    /// starting may keep the others from it too.
+    public Outcome restartInOrder(List<RestartOrder> turns, RestartRequest request) {
+        Outcome outcome = Outcome.DONE;
+        List<RestartOrder> left = new ArrayList<>(turns);
+        while (!left.isEmpty()) {
+            RestartOrder turn = left.removeFirst();
+            MemberStatus member = turn.member();
+            if (turn.informant() != null) {
+                awaitReplay(member, access.facts(turn.informant()).position());
+            }
+            OperationResult one = restart(member, request);
+            access.progress().step(one.message());
+            outcome = outcome.worse(one.outcome());
+            if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
+                access.progress()
+                        .warning(
+                                "PostgreSQL of %s did not come back. Not restarted: %s"
+                                        .formatted(
+                                                member.name(),
+                                                ClusterAccess.names(
+                                                        left.stream()
+                                                                .map(RestartOrder::member)
+                                                                .distinct()
+                                                                .toList())));
+                break;
+            }
+        }
+        return outcome;
+    }
+
+    private boolean mayBeDown(MemberStatus member, Outcome restart) {
+        String state = access.facts(member).state();
+        return state.isEmpty()
+                ? restart == Outcome.UNKNOWN
+                : member.isRunning() && !state.equals(PostgresState.RUNNING.text());
+    }
+
+    /// A standby learns from the WAL that its primary has lowered a parameter. Restarted earlier,
+    /// it would keep the old value.
+    private void awaitReplay(MemberStatus standby, Lsn position) {
+        boolean _ =
+                position.isZero()
+                        || access.await(
+                                "Waiting until " + standby.name() + " has replayed the change",
+                                REPLAY_TIMEOUT,
+                                Duration.ofSeconds(1),
+                                () -> !access.facts(standby).replayed().isBefore(position));
+    }
+
+    public OperationResult cancelRestart(MemberStatus member) {
+        RestReply reply = access.api().call(member, "DELETE", "restart", null, MemberApi.SHORT);
+        return switch (reply.statusOrZero()) {
+            case 200, 404 ->
+                    new OperationResult(
+                            Outcome.DONE,
+                            "Success: flush scheduled restart for member " + member.name());
+            default -> failed("flush scheduled restart", member, reply);
+        };
+    }
+
+    public OperationResult reload(MemberStatus member, Duration loopWait) {
+        RestReply reply = access.api().call(member, "POST", "reload", null, MemberApi.SHORT);
+        return switch (reply.statusOrZero()) {
+            case 202 ->
+                    new OperationResult(
+                            Outcome.ACCEPTED,
+                            "Reload request received for member %s and will be processed within %d seconds"
+                                    .formatted(member.name(), loopWait.toSeconds()));
+            case 200 ->
+                    new OperationResult(
+                            Outcome.DONE, "No changes to apply on member " + member.name());
+            default -> failed("reload", member, reply);
+        };
+    }
+
+    static OperationResult failed(String action, MemberStatus member, RestReply reply) {
+        String details =
+                reply instanceof RestReply.Answered(int status, String body)
+                        ? "status code=%d, (%s)".formatted(status, body)
+                        : "(" + reply.details() + ")";
+        return new OperationResult(
+                reply instanceof RestReply.Silent ? Outcome.UNKNOWN : Outcome.REFUSED,
+                "Failed: %s for member %s, %s".formatted(action, member.name(), details));
+    }
+}

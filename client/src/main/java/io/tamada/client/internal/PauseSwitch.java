@@ -1,0 +1,111 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a cluster's maintenance mode on or off, for `pause` and `resume`.
+public record PauseSwitch(ClusterAccess access, boolean on) {
+
+    private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    /// @param wait until the members have noticed
+    public OperationResult turn(boolean wait) {
+        GroupView before = access.dcs().look();
+        if (before.settings().paused() == on) {
+            throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
+        }
+        if (!on && before.leaderName() == null) {
+            access.progress()
+                    .warning(
+                            "nobody leads, so another member takes over now; stop any former primary that still runs without its agent");
+        }
+        Map<String, @Nullable Object> patch =
+                Collections.singletonMap("pause", on ? Boolean.TRUE : null);
+        for (MemberStatus member : before.leaderFirst()) {
+            switch (access.api().call(member, "PATCH", "config", patch, PATCH_TIMEOUT)) {
+                case RestReply.Answered(int status, String body) when status == 200 -> {
+                    return wait ? awaitMembers(before) : done();
+                }
+                case RestReply.Answered(int status, String body) -> {
+                    return new OperationResult(
+                            Outcome.REFUSED,
+                            "Failed: %s cluster management status code=%d, (%s)"
+                                    .formatted(verb(), status, body));
+                }
+                case RestReply.Unreachable(String problem) ->
+                        access.progress()
+                                .warning(
+                                        "Member %s is not accessible: %s"
+                                                .formatted(member.name(), problem));
+                case RestReply.Silent(String problem) ->
+                        access.progress()
+                                .warning(
+                                        "Member %s is not accessible: %s"
+                                                .formatted(member.name(), problem));
+            }
+        }
+        throw new InvalidRequest("Can not find accessible cluster member");
+    }
+
+    private OperationResult done() {
+        return new OperationResult(
+                Outcome.DONE, "Success: cluster management is " + (on ? "paused" : "resumed"));
+    }
+
+    private String verb() {
+        return on ? "pause" : "resume";
+    }
+
+    /// Looks until each member that was there before has the new state in its key. A member whose
+    /// key did not change at all is taken for gone.
+    private OperationResult awaitMembers(GroupView before) {
+        access.progress()
+                .step(
+                        "'%s' request sent, waiting until it is recognized by all nodes"
+                                .formatted(verb()));
+        Map<MemberName, MemberStatus> waitedFor = new TreeMap<>();
+        before.members().stream()
+                .filter(m -> m.apiUrl() != null)
+                .forEach(m -> waitedFor.put(m.name(), m));
+        List<String> behind = List.of();
+        long loopWait = before.settings().timings().loopWait().toSeconds();
+        for (long i = 0; i <= loopWait; i++) {
+            GroupView now = access.dcs().look();
+            waitedFor.keySet().removeIf(name -> now.view().member(name) == null);
+            if (waitedFor.values().stream().allMatch(old -> hasNoticed(now, old))) {
+                return done();
+            }
+            behind =
+                    waitedFor.values().stream()
+                            .filter(old ->
+                                    !hasNoticed(now, old)
+                                            && !old.equals(now.view().member(old.name())))
+                            .map(old -> old.name().value())
+                            .toList();
+            if (i < loopWait && !access.pauses().pause(POLL)) {
+                break;
+            }
+        }
+        if (behind.isEmpty()) {
+            return done();
+        }
+        return new OperationResult(
+                Outcome.UNKNOWN,
+                "%s members didn't recognized %s state after %d seconds"
+                        .formatted(String.join(", ", behind), verb(), loopWait));
+    }
+
+    private boolean hasNoticed(GroupView now, MemberStatus old) {
+        MemberStatus member = now.view().member(old.name());
+        return member != null && member.paused() == on;
+    }
+}

@@ -1,0 +1,100 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.policy.Alarm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Replaces the data of standbys with a new clone.
+public record Reinitialization(ClusterAccess access) {
+
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
+    /// A day.
+    private static final int POLLS_MAX = 43_200;
+
+    /// The work may begin a moment after the request: a member that still looks untouched counts as
+    /// finished only after so many polls.
+    private static final int POLLS_BEFORE_START_MAX = 5;
+
+    /// @param force cancel what the member is doing
+    public OperationResult begin(MemberStatus member, boolean force, boolean fromLeader) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("force", force);
+        body.put("from_leader", fromLeader);
+        RestReply reply = access.api().call(member, "POST", "reinitialize", body, REQUEST_TIMEOUT);
+        return reply.statusOrZero() == 200
+                ? new OperationResult(
+                        Outcome.ACCEPTED, "Success: reinitialize for member " + member.name())
+                : MemberOperations.failed("reinitialize", member, reply);
+    }
+
+    /// Whether it was refused because the member is at another task.
+    public static boolean isBusy(OperationResult result) {
+        return result.message().endsWith(" already in progress)");
+    }
+
+    /// @return the worst result
+    public OperationResult await(List<MemberStatus> started) {
+        List<MemberStatus> waiting = new ArrayList<>(started);
+        Set<MemberStatus> begun = new HashSet<>();
+        OperationResult worst = new OperationResult(Outcome.DONE, "Reinitialize is completed");
+        for (int poll = 0; !waiting.isEmpty() && poll < POLLS_MAX; poll++) {
+            if (!access.progress().showsWaiting()) {
+                access.progress()
+                        .step(
+                                "Waiting for reinitialize to complete on: "
+                                        + ClusterAccess.names(waiting));
+            }
+            if (!access.pauses().pause(POLL)) {
+                break;
+            }
+            List<String> works = new ArrayList<>();
+            for (MemberFacts facts : access.facts(waiting)) {
+                String state = facts.state();
+                works.add(facts.name() + ": " + (facts.work() == null ? state : facts.work()));
+                if (state.equals(PostgresState.RUNNING.text())
+                        && (begun.contains(facts.member()) || poll >= POLLS_BEFORE_START_MAX)) {
+                    waiting.remove(facts.member());
+                    OperationResult end = end(facts);
+                    access.progress().step(end.message());
+                    worst = end.isSuccess() ? worst : end;
+                } else if (!state.isEmpty() && !state.equals(PostgresState.RUNNING.text())) {
+                    begun.add(facts.member());
+                }
+            }
+            if (!waiting.isEmpty()) {
+                access.progress()
+                        .waiting(
+                                String.join("; ", works)
+                                        + " (leaving with Ctrl-C does not stop it)");
+            }
+        }
+        access.progress().waiting("");
+        return waiting.isEmpty()
+                ? worst
+                : new OperationResult(
+                        Outcome.UNKNOWN,
+                        "Reinitialize goes on for " + ClusterAccess.names(waiting));
+    }
+
+    /// A member that could not clone runs again too, with its old data.
+    private static OperationResult end(MemberFacts facts) {
+        String alarm = facts.alarm();
+        return alarm != null && alarm.startsWith(Alarm.NOT_COPIED)
+                ? new OperationResult(
+                        Outcome.REFUSED,
+                        "Failed: reinitialize for member " + facts.name() + ": " + alarm)
+                : new OperationResult(
+                        Outcome.DONE, "Reinitialize is completed on: " + facts.name());
+    }
+}

@@ -1,0 +1,98 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.RestartStep;
+import io.tamada.ha.model.MemberStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Decides the steps of a rolling restart. Pure.
+///
+/// A standby must not have a lower value than its primary for some parameters. So standbys go first
+/// when one is raised. When one is lowered the leader goes first and in place, because a promoted
+/// standby would still have the old value.
+///
+/// @param needed the members that have to restart
+record RollingPlan(GroupView view, List<MemberStatus> needed) {
+
+    /// @throws InvalidRequest when the cluster is not fit for it
+    List<RestartStep> steps() {
+        MemberStatus leader = view.leader();
+        if (leader == null) {
+            throw new InvalidRequest("This cluster has no leader");
+        }
+        if (needed.isEmpty()) {
+            return List.of();
+        }
+        requireHealthy();
+        // Asynchronous standbys first: each can then replace a synchronous one.
+        List<MemberStatus> standbys =
+                needed.stream()
+                        .filter(m -> !view.isLeader(m))
+                        .sorted(Comparator.comparing(this::isSynchronous))
+                        .toList();
+        standbys.forEach(this::requireReplacement);
+        List<RestartStep> restarts =
+                standbys.stream().map(m -> step(RestartStep.Action.RESTART_STANDBY, m)).toList();
+        if (!needed.contains(leader)) {
+            return restarts;
+        }
+        boolean lowers = RestartOrder.lowers(List.of(leader));
+        boolean hasCandidate =
+                view.members().stream().anyMatch(m -> !view.isLeader(m) && !m.tags().noFailover());
+        List<RestartStep> steps = new ArrayList<>();
+        if (!lowers || RestartOrder.raises(standbys)) {
+            steps.addAll(restarts);
+        }
+        steps.add(
+                step(
+                        lowers || !hasCandidate
+                                ? RestartStep.Action.RESTART_LEADER
+                                : RestartStep.Action.SWITCHOVER,
+                        leader));
+        if (lowers) {
+            steps.addAll(restarts);
+        }
+        return steps;
+    }
+
+    private static RestartStep step(RestartStep.Action action, MemberStatus member) {
+        return new RestartStep(action, member.name().value());
+    }
+
+    private void requireHealthy() {
+        if (view.settings().paused()) {
+            throw new InvalidRequest(
+                    "The cluster is paused; resume it, or restart the members one by one");
+        }
+        for (MemberStatus member : view.members()) {
+            if (!member.isRunning()) {
+                throw new InvalidRequest(
+                        "Member %s is '%s'; repair it first, so that only one member is down at a time"
+                                .formatted(member.name(), member.state()));
+            }
+        }
+    }
+
+    private boolean isSynchronous(MemberStatus member) {
+        return view.settings().replication().isSynchronous()
+                && view.view().sync().value().lists(member.name());
+    }
+
+    /// @throws InvalidRequest when it is a synchronous standby and no other member can be one
+    void requireReplacement(MemberStatus standby) {
+        boolean replaceable =
+                view.members().stream()
+                        .anyMatch(m ->
+                                !m.name().equals(standby.name())
+                                        && !view.isLeader(m)
+                                        && "streaming".equals(m.replicationState())
+                                        && !m.tags().noSync()
+                                        && m.tags().replicateFrom() == null);
+        if (isSynchronous(standby) && !replaceable) {
+            throw new InvalidRequest(
+                    "%s is the last synchronous standby and no other member can replace it; add a standby, or restart it by name and accept the gap"
+                            .formatted(standby.name()));
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartStep;
+import io.tamada.client.RollingRestartOptions;
+import io.tamada.client.SwitchoverRequest;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Carries out a [RollingPlan]. It keeps no state: what is left to do follows from the members.
+public record RollingRestart(ClusterAccess access, RollingRestartOptions options) {
+
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    /// @throws InvalidRequest when it would be refused
+    public List<RestartStep> plan() {
+        MemberOperations.requireVersion(options.olderThan());
+        GroupView view = access.dcs().look();
+        List<MemberStatus> needed = new ArrayList<>();
+        for (MemberFacts facts : access.facts(view.members())) {
+            if (!facts.answered()) {
+                throw new InvalidRequest(
+                        "Member %s is unreachable: %s".formatted(facts.name(), facts.problem()));
+            }
+            if (options.all() || needsRestart(facts)) {
+                needed.add(facts.member());
+            }
+        }
+        return new RollingPlan(view, needed).steps();
+    }
+
+    private boolean needsRestart(MemberFacts facts) {
+        String version = options.olderThan();
+        return facts.member().isRestartPending()
+                || facts.flag("pending_restart")
+                || (version != null && facts.postgres() < MemberFacts.versionNumber(version))
+                || (facts.isTamada() && isOutdated(facts.member()));
+    }
+
+    private boolean isOutdated(MemberStatus member) {
+        try {
+            return access.api().get(member, "live")
+                            instanceof RestReply.Answered(int status, String body)
+                    && status == 200
+                    && Boolean.TRUE.equals(Json.parseObject(body).get("server_outdated"));
+        } catch (JsonException e) {
+            return false;
+        }
+    }
+
+    public OperationResult run() {
+        return run(plan());
+    }
+
+    public OperationResult run(List<RestartStep> steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            RestartStep step = steps.get(i);
+            access.progress().step("[%d/%d] %s".formatted(i + 1, steps.size(), step));
+            OperationResult result = take(step);
+            if (result.outcome() != Outcome.DONE) {
+                return new OperationResult(
+                        result.outcome().worse(Outcome.REFUSED),
+                        "Rolling restart stopped at %s: %s. Repair that and run it again to continue"
+                                .formatted(step.member(), result.message()));
+            }
+        }
+        return new OperationResult(
+                Outcome.DONE,
+                steps.isEmpty() ? "No member needs a restart" : "Rolling restart is complete");
+    }
+
+    private OperationResult take(RestartStep step) {
+        GroupView view = access.dcs().look();
+        MemberStatus member = view.view().member(MemberName.of(step.member()));
+        if (member == null
+                || view.isLeader(member) == (step.action() == RestartStep.Action.RESTART_STANDBY)) {
+            return refused("it has left the cluster, or the leader has changed");
+        }
+        OperationResult result =
+                switch (step.action()) {
+                    case SWITCHOVER -> switchover();
+                    case RESTART_STANDBY -> restartStandby(member);
+                    case RESTART_LEADER -> restart(member);
+                };
+        if (result.outcome() != Outcome.DONE) {
+            return result;
+        }
+        boolean back = step.action() == RestartStep.Action.RESTART_LEADER || awaitCaughtUp(member);
+        return back && awaitPublished(member)
+                ? result
+                : refused("it did not come back within " + options.timeout().toSeconds() + " s");
+    }
+
+    private OperationResult restartStandby(MemberStatus member) {
+        if (!awaitCaughtUp(member)) {
+            return refused("it does not catch up with the leader");
+        }
+        try {
+            new RollingPlan(access.dcs().look(), List.of(member)).requireReplacement(member);
+        } catch (InvalidRequest e) {
+            return refused(String.valueOf(e.getMessage()));
+        }
+        return restart(member);
+    }
+
+    private OperationResult restart(MemberStatus member) {
+        MemberOperations operations = new MemberOperations(access);
+        return operations.restart(member, operations.request(RestartOptions.NOW, null));
+    }
+
+    /// A standby that has just restarted takes a moment to be a synchronous one again.
+    private OperationResult switchover() {
+        SwitchoverRequest request = SwitchoverRequest.toBest();
+        Supplier<LeaderChange> change = () -> new LeaderChange(access, access.dcs().look());
+        boolean _ =
+                access.await(
+                        "Waiting for a candidate",
+                        options.timeout(),
+                        POLL,
+                        () -> change.get().check(request).isPossible());
+        return change.get().switchover(request);
+    }
+
+    /// Until it has the WAL that the leader has now. A delayed standby need not have replayed it.
+    private boolean awaitCaughtUp(MemberStatus standby) {
+        MemberStatus leader = access.dcs().look().leader();
+        Lsn end = leader == null ? Lsn.ZERO : access.facts(leader).position();
+        return access.await(
+                "Waiting until " + standby.name() + " streams and has caught up",
+                options.timeout(),
+                POLL,
+                () -> {
+                    MemberFacts facts = access.facts(standby);
+                    boolean follows =
+                            standby.tags().noStream()
+                                    || ("streaming"
+                                                    .equals(
+                                                            facts.document()
+                                                                    .get("replication_state"))
+                                            && !(standby.tags().noFailover()
+                                                            ? facts.position()
+                                                            : facts.replayed())
+                                                    .isBefore(end));
+                    return facts.state().equals(PostgresState.RUNNING.text()) && follows;
+                });
+    }
+
+    /// The next step is decided from the DCS.
+    private boolean awaitPublished(MemberStatus member) {
+        return access.await(
+                "Waiting until the DCS shows " + member.name() + " running",
+                options.timeout(),
+                POLL,
+                () -> {
+                    GroupView view = access.dcs().look();
+                    MemberStatus now = view.view().member(member.name());
+                    return now != null
+                            && now.isRunning()
+                            && (view.isLeader(now)
+                                    || now.tags().noStream()
+                                    || "streaming".equals(now.replicationState()));
+                });
+    }
+
+    private static OperationResult refused(String reason) {
+        return new OperationResult(Outcome.REFUSED, reason);
+    }
+}

@@ -1,0 +1,127 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.ClientException;
+import io.tamada.dcs.tls.TlsManagers;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// The TLS side of [RestAccess].
+final class Tls {
+
+    private Tls() {}
+
+    static SSLContext context(RestAccess access) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys(access), new TrustManager[] {trust(access)}, null);
+            return context;
+        } catch (FileSystemException e) {
+            throw problem("can't read " + e);
+        } catch (GeneralSecurityException | IOException e) {
+            throw problem(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ClientException problem(String what) {
+        return new ClientException(
+                "TLS can't be set up (%s); see ctl.cacert, ctl.certfile, ctl.keyfile, ctl.keyfile_password"
+                        .formatted(what));
+    }
+
+    private static KeyManager @Nullable [] keys(RestAccess access) throws IOException {
+        String certfile = access.certfile();
+        if (certfile == null) {
+            return null;
+        }
+        String keyfile = access.keyfile() == null ? certfile : access.keyfile();
+        return new KeyManager[] {
+            TlsManagers.keyManager(Path.of(certfile), Path.of(keyfile), access.keyfilePassword())
+        };
+    }
+
+    /// The authorities are read when a handshake needs them: reading the platform's takes a tenth
+    /// of a second, and most clusters are asked over plain HTTP.
+    private static TrustManager trust(RestAccess access) {
+        X509ExtendedTrustManager full = new LateTrust(access.cacert());
+        return access.insecure()
+                ? TlsManagers.lenient(access.certfile() == null ? null : full)
+                : full;
+    }
+
+    /// Full verification, with authorities that are read at the first handshake.
+    private static final class LateTrust extends X509ExtendedTrustManager {
+        private final @Nullable String cacert;
+        private volatile @Nullable X509ExtendedTrustManager real;
+
+        LateTrust(@Nullable String cacert) {
+            this.cacert = cacert;
+        }
+
+        private X509ExtendedTrustManager real() throws CertificateException {
+            X509ExtendedTrustManager found = real;
+            if (found == null) {
+                try {
+                    found = TlsManagers.trustManager(cacert == null ? null : Path.of(cacert));
+                } catch (IOException e) {
+                    throw new CertificateException(e.getMessage(), e);
+                }
+                real = found;
+            }
+            return found;
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] certificates, String type)
+                throws CertificateException {
+            real().checkServerTrusted(certificates, type);
+        }
+
+        @Override
+        public void checkServerTrusted(
+                X509Certificate[] certificates, String type, SSLEngine engine)
+                throws CertificateException {
+            real().checkServerTrusted(certificates, type, engine);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] certificates, String type, Socket socket)
+                throws CertificateException {
+            real().checkServerTrusted(certificates, type, socket);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] certificates, String type)
+                throws CertificateException {
+            real().checkClientTrusted(certificates, type);
+        }
+
+        @Override
+        public void checkClientTrusted(
+                X509Certificate[] certificates, String type, SSLEngine engine)
+                throws CertificateException {
+            real().checkClientTrusted(certificates, type, engine);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] certificates, String type, Socket socket)
+                throws CertificateException {
+            real().checkClientTrusted(certificates, type, socket);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.tamada.node;
+
+import io.tamada.ha.HaEvent;
+import io.tamada.ha.HaListener;
+import io.tamada.ha.dcs.Subscription;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Calls the application's listeners on a thread of their own, so that they can't delay the HA
+/// loop.
+final class Listeners implements HaListener, AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
+    private static final int QUEUE_SIZE = 1024;
+
+    private final List<HaListener> all = new CopyOnWriteArrayList<>();
+    private final ExecutorService thread =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(QUEUE_SIZE),
+                    Thread.ofVirtual().name("tamada-listeners").factory(),
+                    new ThreadPoolExecutor.DiscardOldestPolicy());
+
+    Subscription add(HaListener listener) {
+        all.add(listener);
+        return () -> all.remove(listener);
+    }
+
+    @Override
+    public void on(HaEvent event) {
+        if (!all.isEmpty()) {
+            thread.execute(() -> deliver(event));
+        }
+    }
+
+    private void deliver(HaEvent event) {
+        for (HaListener listener : all) {
+            try {
+                listener.on(event);
+            } catch (RuntimeException e) {
+                LOG.log(System.Logger.Level.WARNING, "A listener failed on " + event, e);
+            }
+        }
+    }
+
+    /// Events that are queued are still delivered.
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,128 @@
+package io.tamada.node;
+
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.HaListener;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.node.log.Redactor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Configures and starts a [TamadaNode].
+public final class NodeBuilder {
+
+    private static final System.Logger LOG = System.getLogger(NodeBuilder.class.getName());
+
+    private final @Nullable Path file;
+    private final Map<String, @Nullable Object> settings;
+    private final List<HaListener> listeners = new ArrayList<>();
+    private Map<String, String> environment =
+            Map.of("PATH", System.getenv().getOrDefault("PATH", ""));
+    private @Nullable DcsProviders providers;
+    private NodeHost host = NodeHost.NONE;
+
+    NodeBuilder(@Nullable Path file, Map<String, ?> settings) {
+        this.file = file;
+        this.settings = new LinkedHashMap<>(settings);
+    }
+
+    /// Sets one value, such as `set("postgresql.listen", "0.0.0.0:5432")`. Give a map for keys that
+    /// contain a dot.
+    ///
+    /// @throws IllegalStateException when the node is made from a file
+    public NodeBuilder set(String path, Object value) {
+        if (file != null) {
+            throw new IllegalStateException(
+                    path
+                            + ": this node reads "
+                            + file
+                            + "; set it there, or override it with environment()");
+        }
+        put(settings, List.of(path.split("\\.", -1)), value);
+        return this;
+    }
+
+    private static void put(
+            Map<String, @Nullable Object> section, List<String> path, Object value) {
+        if (path.size() == 1) {
+            section.put(path.getFirst(), value);
+            return;
+        }
+        Map<String, @Nullable Object> child = new LinkedHashMap<>();
+        if (section.get(path.getFirst()) instanceof Map<?, ?> existing) {
+            existing.forEach((key, item) -> child.put(String.valueOf(key), item));
+        }
+        put(child, path.subList(1, path.size()), value);
+        section.put(path.getFirst(), child);
+    }
+
+    /// Lets the `PATRONI_*` and `TAMADA_*` variables of this map override the configuration. By
+    /// default none do, because they would apply to every node in the JVM.
+    public NodeBuilder environment(Map<String, String> variables) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.putAll(variables);
+        environment = Map.copyOf(all);
+        return this;
+    }
+
+    /// Adds a listener, which gets every event from the start. Listeners are called in order on one
+    /// thread; if more than 1,024 events wait, the oldest are dropped.
+    public NodeBuilder listener(HaListener listener) {
+        listeners.add(listener);
+        return this;
+    }
+
+    /// The DCS backends to choose from. Default: those on the class path.
+    public NodeBuilder providers(DcsProviders backends) {
+        providers = backends;
+        return this;
+    }
+
+    /// Default: [NodeHost#NONE].
+    public NodeBuilder host(NodeHost hooks) {
+        host = hooks;
+        return this;
+    }
+
+    /// Checks the configuration and the machine, and starts the node. It returns before PostgreSQL
+    /// is up.
+    ///
+    /// @throws NodeException when it can't start; nothing is left running then
+    public TamadaNode start() throws NodeException, InterruptedException {
+        DcsProviders backends =
+                providers != null
+                        ? providers
+                        : DcsProviders.visibleTo(NodeBuilder.class.getClassLoader());
+        AtomicReference<Map<String, ?>> given =
+                file == null && !settings.isEmpty()
+                        ? new AtomicReference<>(new LinkedHashMap<>(settings))
+                        : null;
+        ConfigurationReader reader =
+                given == null
+                        ? new ConfigurationReader(file, environment, backends)
+                        : ConfigurationReader.of(
+                                () -> Objects.requireNonNull(given.get()), environment, backends);
+        LocalConfiguration configuration = reader.read();
+        List<Finding> warnings = NodeChecks.beforeStart(configuration, environment);
+        Listeners all = new Listeners();
+        listeners.forEach(all::add);
+        try {
+            host.configure(configuration);
+            warnings.forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding.toString()));
+            return new TamadaNode(
+                    new NodeWiring(reader, backends, configuration, host).start(all), all, given);
+        } catch (NodeException | IllegalArgumentException | IOException e) {
+            String message = String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " ");
+            throw new NodeException(new Redactor(configuration.secrets()).redacted(message), e);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.tamada.node;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.node.doctor.DiagnosticContext;
+import io.tamada.node.doctor.Doctor;
+import io.tamada.node.doctor.LinuxMachine;
+import io.tamada.node.doctor.Machine;
+import io.tamada.node.log.Redactor;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Checks a configuration against this machine, and changes nothing: `tamada --validate-config` and
+/// `tamada doctor`.
+public final class NodeChecks {
+
+    private NodeChecks() {}
+
+    /// Everything that is wrong with the configuration, its directories and its programs.
+    ///
+    /// @param environment the process environment, for `PATH`
+    /// @param ports whether a port in use is a finding
+    public static List<Finding> validate(
+            LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
+        List<Finding> findings = new ArrayList<>(configuration.findings());
+        if (!configuration.isRefused()) {
+            Preflight preflight = new Preflight(configuration, environment);
+            findings.addAll(preflight.files());
+            if (ports) {
+                findings.addAll(preflight.ports());
+            }
+        }
+        return findings;
+    }
+
+    /// @return the warnings
+    static List<Finding> beforeStart(
+            LocalConfiguration configuration, Map<String, String> environment)
+            throws NodeException {
+        Optional<String> wrongUser = Preflight.wrongUser();
+        if (wrongUser.isPresent() && !configuration.isRefused()) {
+            throw new NodeException(wrongUser.get());
+        }
+        List<Finding> findings = validate(configuration, environment, true);
+        refuseOn(findings);
+        OpenPorts.restApi(configuration).ifPresent(findings::add);
+        return findings;
+    }
+
+    static void refuseOn(List<Finding> findings) throws NodeException {
+        List<Finding> refusals =
+                findings.stream()
+                        .filter(finding -> finding.severity() == Finding.Severity.REFUSED)
+                        .toList();
+        if (!refusals.isEmpty()) {
+            String more =
+                    refusals.size() == 1
+                            ? ""
+                            : " (and "
+                                    + (refusals.size() - 1)
+                                    + " more: tamada --validate-config tells all)";
+            throw new NodeException(refusals.getFirst() + more);
+        }
+    }
+
+    /// Also examines the DCS, the running server and the other members.
+    public static DoctorReport diagnose(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            DcsProviders providers)
+            throws InterruptedException {
+        return diagnose(
+                configuration, environment, providers, new LinuxMachine(), new SystemTime());
+    }
+
+    static DoctorReport diagnose(
+            LocalConfiguration configuration,
+            Map<String, String> environment,
+            DcsProviders providers,
+            Machine machine,
+            TimeSource time)
+            throws InterruptedException {
+        Redactor redactor = new Redactor(configuration.secrets());
+        if (configuration.isRefused()) {
+            return new DoctorReport(Doctor.refused(configuration.findings()), redactor);
+        }
+        List<Finding> findings = validate(configuration, environment, false);
+        OpenPorts.restApi(configuration).ifPresent(findings::add);
+        OpenPorts.store(configuration).ifPresent(findings::add);
+        List<Finding> ports = new Preflight(configuration, environment).ports();
+        // A running agent uses the ports itself.
+        if (!ports.isEmpty() && !OwnAgent.isAtWork(configuration, time)) {
+            findings.addAll(ports);
+        }
+        Path data =
+                Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")))
+                        .toAbsolutePath();
+        DiagnosticContext context =
+                new DiagnosticContext(
+                        configuration,
+                        findings,
+                        environment,
+                        machine,
+                        time,
+                        RunningPostmaster.of(data).isPresent(),
+                        null);
+        return new DoctorReport(Doctor.examine(context, providers), redactor);
+    }
+}

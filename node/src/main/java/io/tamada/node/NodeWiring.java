@@ -1,0 +1,246 @@
+package io.tamada.node;
+
+import io.tamada.citus.Citus;
+import io.tamada.citus.CitusSettings;
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.dcs.Json;
+import io.tamada.ha.HaAgent;
+import io.tamada.ha.JournalSink;
+import io.tamada.ha.dcs.DcsProvider;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.node.log.JournalFile;
+import io.tamada.node.log.JournalSettings;
+import io.tamada.node.log.Redactor;
+import io.tamada.pg.PostgresManager;
+import io.tamada.pg.PostgresSettings;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.MemberRelay;
+import io.tamada.rest.PeerSettings;
+import io.tamada.rest.ProductVersion;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Puts one member together from its configuration: PostgreSQL, the peers, one store, the engine,
+/// the REST API. Everything that can be refused is made before anything that leaves a trace.
+final class NodeWiring {
+
+    private static final System.Logger LOG = System.getLogger(NodeWiring.class.getName());
+    private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
+
+    /// Citus copies tables to a new node before it answers.
+    private static final Duration CITUS_PATIENCE = Duration.ofMinutes(10);
+
+    private final ConfigurationReader reader;
+    private final DcsProviders providers;
+    private final LocalConfiguration local;
+    private final NodeHost host;
+    private final TimeSource time = new SystemTime();
+
+    /// What has to be closed when the node ends, in the order of its making.
+    private final List<AutoCloseable> parts = new ArrayList<>();
+
+    NodeWiring(
+            ConfigurationReader reader,
+            DcsProviders providers,
+            LocalConfiguration local,
+            NodeHost host) {
+        this.reader = reader;
+        this.providers = providers;
+        this.local = local;
+        this.host = host;
+    }
+
+    /// Starts the member. If that fails, nothing is left running.
+    RunningNode start(Listeners listeners) throws NodeException, IOException, InterruptedException {
+        List<AutoCloseable> ofAgent = new ArrayList<>();
+        try {
+            parts.add(listeners);
+            return started(listeners, ofAgent);
+        } catch (NodeException | IOException | InterruptedException | RuntimeException e) {
+            RunningNode.closeAll(parts);
+            RunningNode.closeAll(ofAgent);
+            throw e;
+        }
+    }
+
+    /// @param ofAgent gets the parts that a started agent closes itself
+    private RunningNode started(Listeners listeners, List<AutoCloseable> ofAgent)
+            throws NodeException, IOException, InterruptedException {
+        TagConflicts.of(local.tags())
+                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
+        LiveSettings live = new LiveSettings(local);
+        PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
+        DynamicCache cache = added(parts, new DynamicCache(first.dataDir()));
+        ConfigDocument dynamic = cache.read().orElse(local.firstDynamic());
+        ClusterSettings settings = ClusterSettings.of(dynamic);
+        settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
+        PostgresSettings postgresSettings = live.postgres(settings);
+        RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
+
+        SwappablePeers peers = added(ofAgent, new SwappablePeers(peers(local)));
+        PostgresManager postgres =
+                added(ofAgent, new PostgresManager(postgresSettings, time, live::effective));
+        postgres.expect(settings);
+        refuseUnusable(postgres);
+        CompletableFuture<Boolean> duplicate = new CompletableFuture<>();
+        DistributedConfigStore store =
+                added(
+                        ofAgent,
+                        new DuplicateNameGuard(
+                                store(local, settings, local.name(), local.citusGroup()),
+                                peers,
+                                local.name(),
+                                restSettings,
+                                () -> duplicate.complete(true)));
+        Citus citus = citus(live, settings, postgres, postgresSettings, peers);
+        Fencing fencing = Fencing.start(local, postgresSettings, time);
+        Watchdog watchdog = added(ofAgent, fencing.asOne());
+        JournalFile journal = journal();
+
+        HaAgent agent =
+                HaAgent.builder()
+                        .scope(local.scope())
+                        .member(live.member(postgresSettings, restSettings))
+                        .store(store)
+                        .postgres(citus == null ? postgres : added(parts, citus).over(postgres))
+                        .peers(peers)
+                        .watchdog(watchdog)
+                        .time(time)
+                        .journal(journal == null ? JournalSink.NONE : journal)
+                        .config(dynamic)
+                        .software("tamada " + ProductVersion.OWN)
+                        .build();
+        Reloaded everywhere =
+                next -> {
+                    host.configure(next);
+                    if (journal != null) {
+                        journal.redact(new Redactor(next.secrets()));
+                    }
+                    fencing.reload(next);
+                    store.reload(next.document().section(next.storeSection()));
+                    postgres.readFilesAgain();
+                };
+        RunningNode running = new RunningNode(reader, live, agent, peers, host, everywhere, citus);
+        parts.add(running.serve(restSettings));
+        parts.add(agent.listen(listeners));
+        live.follow(agent);
+        if (citus != null) {
+            citus.join(agent);
+        }
+        cache.follow(agent);
+        running.start(duplicate, parts);
+        return running;
+    }
+
+    private static <T extends AutoCloseable> T added(List<AutoCloseable> list, T part) {
+        list.add(part);
+        return part;
+    }
+
+    /// Null when none is configured.
+    private @Nullable JournalFile journal() {
+        JournalSettings settings = JournalSettings.of(local.document(), local.name().value());
+        Path path = settings.file();
+        return path == null
+                ? null
+                : added(parts, JournalFile.start(path, settings, new Redactor(local.secrets())));
+    }
+
+    /// Who answers our peers' and our own questions.
+    static HttpPeerClient peers(LocalConfiguration local) throws IOException {
+        return new HttpPeerClient(
+                PeerSettings.of(
+                        local.document().section("ctl"), local.document().section("restapi")));
+    }
+
+    /// @param member null to look at it from outside
+    private DistributedConfigStore store(
+            LocalConfiguration from,
+            ClusterSettings settings,
+            @Nullable MemberName member,
+            @Nullable Integer group) {
+        DcsProvider provider = providers.forSection(from.storeSection());
+        return provider.open(
+                new DcsProvider.Context(
+                        from.document().section(from.storeSection()),
+                        from.namespace(),
+                        from.scope(),
+                        member,
+                        group,
+                        settings.timings(),
+                        time));
+    }
+
+    /// Null for a cluster without groups.
+    private @Nullable Citus citus(
+            LiveSettings live,
+            ClusterSettings settings,
+            PostgresManager postgres,
+            PostgresSettings postgresSettings,
+            MemberRelay relay) {
+        Integer group = local.citusGroup();
+        return group == null
+                ? null
+                : new Citus(
+                        new CitusSettings(
+                                group, String.valueOf(local.document().at("citus", "database"))),
+                        other -> store(live.local(), settings, null, other),
+                        database -> postgres.connect(database, CITUS_PATIENCE),
+                        postgresSettings.superuserLogin(),
+                        (to, event, by) ->
+                                problem(
+                                        relay.forward(
+                                                to, "POST", "/citus", Json.compact(event), by)),
+                        time);
+    }
+
+    private static @Nullable String problem(MemberRelay.Reply reply) {
+        return switch (reply) {
+            case MemberRelay.Reply.Answered(int status, _, String text) ->
+                    status == 200 ? null : status + " " + text;
+            case MemberRelay.Reply.Silent(String problem) -> problem;
+        };
+    }
+
+    /// What PostgreSQL itself shows to be wrong before anything was changed.
+    private void refuseUnusable(PostgresManager postgres)
+            throws NodeException, InterruptedException {
+        String obstacle = postgres.problem();
+        if (obstacle != null) {
+            throw new NodeException(obstacle);
+        }
+        LocalPostgres seen = postgres.look(Deadline.after(time, FIRST_LOOK));
+        // A managed server needs its agent, which can be given the right password by a reload.
+        if (postgres.wasNeverManaged()
+                && seen instanceof LocalPostgres.Unresponsive silent
+                && silent.problem().contains("password authentication failed")) {
+            throw new NodeException(
+                    "postgresql.authentication.superuser: the running PostgreSQL refuses this user and"
+                            + " password ("
+                            + silent.problem()
+                            + "); correct them in the configuration, or the user's password"
+                            + " in PostgreSQL");
+        }
+    }
+
+    /// Is told of a configuration that a reload put in force, before the parts are.
+    interface Reloaded {
+        void with(LocalConfiguration local) throws IOException;
+    }
+}

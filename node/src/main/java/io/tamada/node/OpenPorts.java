@@ -1,0 +1,85 @@
+package io.tamada.node;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.HostPort;
+import io.tamada.configuration.LocalConfiguration;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Finds ports that accept commands from other machines without authentication.
+final class OpenPorts {
+
+    private OpenPorts() {}
+
+    /// A warning when the REST API needs neither a password nor a client certificate, and has no
+    /// allowlist.
+    static Optional<Finding> restApi(LocalConfiguration local) {
+        String verify = text(local, "restapi", "verify_client");
+        boolean certificates =
+                text(local, "restapi", "certfile") != null
+                        && verify != null
+                        && !verify.equalsIgnoreCase("none");
+        boolean allowlist =
+                local.flag(false, "restapi", "allowlist_include_members")
+                        || text(local, "restapi", "allowlist") != null;
+        return certificates || allowlist || local.basicAuthentication("restapi").isPresent()
+                ? Optional.empty()
+                : exposed(
+                        local,
+                        "restapi",
+                        "listen",
+                        "the REST API accepts commands without authentication on a non-loopback"
+                                + " address; set restapi.authentication or restapi.verify_client");
+    }
+
+    /// A warning when a store that runs inside the agent needs neither a password nor a
+    /// certificate.
+    static Optional<Finding> store(LocalConfiguration local) {
+        String section = local.storeSection();
+        if (text(local, section, "password") != null || text(local, section, "certfile") != null) {
+            return Optional.empty();
+        }
+        return exposed(
+                local,
+                section,
+                text(local, section, "bind_addr") != null ? "bind_addr" : "self_addr",
+                "the DCS accepts commands without authentication on a non-loopback address; set "
+                        + section
+                        + ".password on all members");
+    }
+
+    private static Optional<Finding> exposed(
+            LocalConfiguration local, String section, String key, String warning) {
+        return Optional.ofNullable(text(local, section, key))
+                .flatMap(address -> HostPort.parse(address, 1))
+                .filter(address ->
+                        address.isWildcard()
+                                || !address.hosts().stream().allMatch(OpenPorts::isLoopback))
+                .map(_ ->
+                        new Finding(
+                                Finding.Severity.NOTICE,
+                                local.placeOf(section, key),
+                                section + "." + key,
+                                warning));
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(host))
+                    .allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+
+    /// Null for a setting that is missing or empty.
+    private static @Nullable String text(LocalConfiguration local, String section, String key) {
+        Object value = local.document().at(section, key);
+        boolean empty = value == null || value.toString().isBlank() || value.equals(List.of());
+        return empty ? null : String.valueOf(value);
+    }
+}

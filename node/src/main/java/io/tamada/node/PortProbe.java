@@ -1,0 +1,62 @@
+package io.tamada.node;
+
+import io.tamada.configuration.HostPort;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+
+/// Finds out whether a port can be listened on, by doing so for a moment.
+final class PortProbe {
+
+    private PortProbe() {}
+
+    /// The reason for each address on which it can't.
+    static List<String> problems(HostPort address) {
+        List<String> hosts = address.isWildcard() ? List.of("") : address.hosts();
+        return hosts.stream().flatMap(host -> problem(host, address.port()).stream()).toList();
+    }
+
+    private static Optional<String> problem(String host, int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(
+                    host.isEmpty()
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(InetAddress.getByName(host), port),
+                    1);
+            return Optional.empty();
+        } catch (UnknownHostException e) {
+            return Optional.of(
+                    "the host name '" + host + "' is not known; give an address of this machine");
+        } catch (BindException e) {
+            return Optional.of(bindProblem(host, port, e));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(
+                    "can't listen on '" + host + "' port " + port + ": " + e.getMessage());
+        }
+    }
+
+    private static String bindProblem(String host, int port, BindException e) {
+        String reason = String.valueOf(e.getMessage());
+        if (reason.contains("in use")) {
+            return "port "
+                    + port
+                    + " is in use; stop what listens there (see: ss -ltnp) or choose another port";
+        }
+        if (reason.contains("assign")) {
+            return "'"
+                    + host
+                    + "' is not an address of this machine; give one of those that `ip address` shows";
+        }
+        return "can't listen on port "
+                + port
+                + ": "
+                + reason
+                + (port < 1024 ? "; choose one of at least 1024" : "");
+    }
+}

@@ -1,0 +1,308 @@
+package io.tamada.node;
+
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.HostPort;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Looks whether this machine can do what the configuration asks for, before anything is created or
+/// changed.
+///
+/// Only what would certainly fail later is refused; each finding says what to do.
+final class Preflight {
+
+    private static final List<String> PROGRAMS =
+            List.of("postgres", "pg_ctl", "initdb", "pg_controldata", "pg_basebackup");
+
+    /// The others are only needed to create or repair a data directory.
+    private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
+
+    private static final Duration PROGRAM_MAX = Duration.ofSeconds(5);
+
+    private final LocalConfiguration configuration;
+    private final String searchPath;
+    private final List<Finding> findings = new ArrayList<>();
+
+    /// @param environment the process environment
+    Preflight(LocalConfiguration configuration, Map<String, String> environment) {
+        this.configuration = configuration;
+        this.searchPath = environment.getOrDefault("PATH", "");
+    }
+
+    /// Everything but the ports and who runs it.
+    List<Finding> files() {
+        parts();
+        dataDirectory();
+        programs();
+        socketDirectories();
+        logDirectory();
+        return List.copyOf(findings);
+    }
+
+    /// Whether the ports to listen on are free; a postmaster of our own data directory may have its
+    /// port.
+    List<Finding> ports() {
+        List<Finding> before = List.copyOf(findings);
+        port("restapi", "listen");
+        if (!RunningPostmaster.of(dataDir()).isPresent()) {
+            port("postgresql", "listen");
+        }
+        // What a store listens on itself, it calls by one of these names.
+        String section = configuration.storeSection();
+        if (configuration.document().at(section, "bind_addr") != null) {
+            port(section, "bind_addr");
+        } else if (configuration.document().at(section, "self_addr") != null) {
+            port(section, "self_addr");
+        }
+        return findings.subList(before.size(), findings.size());
+    }
+
+    /// Whether this user may run PostgreSQL at all.
+    static Optional<String> wrongUser() {
+        try {
+            boolean root =
+                    Integer.valueOf(0)
+                            .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+            return root
+                    ? Optional.of(
+                            "PostgreSQL doesn't run as root; start the agent as the user who owns the data"
+                                    + " directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada"
+                                    + " CONFIG.yml")
+                    : Optional.empty();
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// What no single value tells, but the part of the agent that is to work with all of them.
+    private void parts() {
+        // What doesn't fit in the dynamic configuration is told already, and does no harm.
+        ClusterSettings first =
+                ClusterSettings.of(
+                        configuration.usable(configuration.firstDynamic(), new ArrayList<>()));
+        part("postgresql", () -> new LiveSettings(configuration).postgres(first));
+        part("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
+    }
+
+    private void part(String section, Runnable made) {
+        try {
+            made.run();
+        } catch (IllegalArgumentException e) {
+            findings.add(configuration.objection(section, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void dataDirectory() {
+        Path directory = dataDir();
+        if (Files.exists(directory)) {
+            if (!Files.isDirectory(directory)) {
+                refuse("'" + directory + "' is a file; give a directory", "postgresql", "data_dir");
+            } else if (!mayUse(directory)) {
+                refuse(
+                        "'"
+                                + directory
+                                + "' can't be read and written by "
+                                + user()
+                                + "; change its owner, or start the"
+                                + " agent as that one",
+                        "postgresql",
+                        "data_dir");
+            }
+            return;
+        }
+        Path parent = directory.getParent();
+        while (parent != null && !Files.exists(parent)) {
+            parent = parent.getParent();
+        }
+        if (parent != null && !(Files.isDirectory(parent) && mayUse(parent))) {
+            refuse(
+                    "'"
+                            + directory
+                            + "' can't be made by "
+                            + user()
+                            + " inside '"
+                            + parent
+                            + "'; make it and give it to that user, or choose another",
+                    "postgresql",
+                    "data_dir");
+        }
+    }
+
+    private static boolean mayUse(Path directory) {
+        return Files.isReadable(directory)
+                && Files.isWritable(directory)
+                && Files.isExecutable(directory);
+    }
+
+    private void programs() {
+        List<String> needed = new ArrayList<>(PROGRAMS);
+        if (configuration.flag(false, "postgresql", "use_pg_rewind")) {
+            needed.add("pg_rewind");
+        }
+        String directory = text("postgresql", "bin_dir");
+        List<String> absent =
+                needed.stream().filter(program -> !found(nameOf(program), directory)).toList();
+        if (absent.isEmpty()) {
+            return;
+        }
+        String where = directory == null || directory.isBlank() ? "PATH" : "'" + directory + "'";
+        report(
+                absent.stream().anyMatch(ESSENTIAL::contains),
+                "PostgreSQL's programs "
+                        + String.join(", ", absent.stream().map(this::nameOf).toList())
+                        + " are not in "
+                        + where
+                        + "; install PostgreSQL, or set bin_dir to the directory that holds them (Debian:"
+                        + " /usr/lib/postgresql/VERSION/bin)",
+                "postgresql",
+                "bin_dir");
+    }
+
+    /// The server program that the next start would run.
+    Optional<Path> serverProgram() {
+        return find(nameOf("postgres"), text("postgresql", "bin_dir"));
+    }
+
+    private String nameOf(String program) {
+        String renamed = text("postgresql", "bin_name", program);
+        return renamed == null ? program : renamed;
+    }
+
+    private boolean found(String program, @Nullable String directory) {
+        return find(program, directory).isPresent();
+    }
+
+    private Optional<Path> find(String program, @Nullable String directory) {
+        String where = directory == null || directory.isBlank() ? searchPath : directory;
+        return Arrays.stream(where.split(":"))
+                .filter(each -> !each.isBlank())
+                .map(each -> Path.of(each).resolve(program))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /// A new server would end at once where it can't make its socket. One that has data may have
+    /// another directory in a file of its own.
+    private void socketDirectories() {
+        String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
+        Object given = configuration.document().at(setting);
+        // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
+        boolean certain = given != null || !Files.exists(dataDir().resolve("PG_VERSION"));
+        if (given == null) {
+            given =
+                    configuration
+                            .firstDynamic()
+                            .at("postgresql", "parameters", "unix_socket_directories");
+        }
+        boolean isMade = configuration.mayInitialize() && text("bootstrap", "method") == null;
+        if (given == null && isMade && !Files.exists(dataDir())) {
+            given = standardSocketDirectories();
+        }
+        for (String each : given == null ? new String[0] : given.toString().split(",")) {
+            Path directory = Path.of(each.strip());
+            if (directory.isAbsolute()
+                    && Files.isDirectory(directory)
+                    && !Files.isWritable(directory)) {
+                report(
+                        certain,
+                        user()
+                                + " can't write into '"
+                                + directory
+                                + "', where PostgreSQL makes its socket; name a directory of that user",
+                        setting);
+            }
+        }
+    }
+
+    /// Those that the programs were built with; null when they don't tell.
+    private @Nullable String standardSocketDirectories() {
+        Optional<Path> server = serverProgram();
+        if (server.isEmpty()) {
+            return null;
+        }
+        try {
+            return new CommandRunner()
+                    .run(Command.of(server.get().toString(), "--describe-config"), PROGRAM_MAX)
+                    .out()
+                    .lines()
+                    .map(line -> line.split("\t", -1))
+                    .filter(cells -> cells.length > 4 && cells[0].equals("unix_socket_directories"))
+                    .map(cells -> cells[4])
+                    .findFirst()
+                    .orElse(null);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    private void logDirectory() {
+        String directory = text("log", "dir");
+        if (directory != null && !directory.isBlank()) {
+            Path path = Path.of(directory);
+            if (!Files.isDirectory(path) || !Files.isWritable(path)) {
+                refuse(
+                        "'"
+                                + directory
+                                + "' is not a directory that "
+                                + user()
+                                + " can write into; make it",
+                        "log",
+                        "dir");
+            }
+        }
+    }
+
+    private void port(String... path) {
+        String address = text(path);
+        HostPort parsed = address == null ? null : HostPort.parse(address, 5432).orElse(null);
+        if (parsed == null) {
+            return;
+        }
+        List<String> problems = PortProbe.problems(parsed);
+        // PostgreSQL starts as long as it can listen on one of its addresses.
+        boolean none = parsed.isWildcard() || problems.size() == parsed.hosts().size();
+        problems.forEach(problem -> report(none, problem, path));
+    }
+
+    private Path dataDir() {
+        String directory = text("postgresql", "data_dir");
+        return Path.of(directory == null ? "" : directory).toAbsolutePath().normalize();
+    }
+
+    private @Nullable String text(String... path) {
+        Object value = configuration.document().at(path);
+        return value == null ? null : value.toString();
+    }
+
+    private static String user() {
+        return "user '" + System.getProperty("user.name", "?") + "'";
+    }
+
+    private void refuse(String text, String... path) {
+        report(true, text, path);
+    }
+
+    /// @param fatal false for what fails validation, and is a warning at the start
+    private void report(boolean fatal, String text, String... path) {
+        findings.add(
+                new Finding(
+                        fatal ? Finding.Severity.REFUSED : Finding.Severity.INVALID,
+                        configuration.placeOf(path),
+                        String.join(".", path),
+                        text));
+    }
+}

@@ -1,0 +1,257 @@
+package io.tamada.node;
+
+import io.tamada.citus.Citus;
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.Finding;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.HaAgent;
+import io.tamada.ha.HaStatus;
+import io.tamada.pg.PostgresSettings;
+import io.tamada.rest.HostProgram;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.RestServer;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// A started member: reloads it, stops it, and closes its parts when it has ended.
+final class RunningNode implements HostProgram {
+
+    private static final System.Logger LOG = System.getLogger(RunningNode.class.getName());
+
+    /// The agent prints what is logged here as CRITICAL.
+    private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
+
+    private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
+
+    private final ConfigurationReader reader;
+    private final LiveSettings live;
+    private final HaAgent agent;
+    private final SwappablePeers peers;
+    private final NodeHost host;
+    private final NodeWiring.Reloaded reloaded;
+    private final @Nullable Citus citus;
+    private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+    private final AtomicBoolean reloadWanted = new AtomicBoolean();
+    private final AtomicBoolean stopping = new AtomicBoolean();
+    private volatile @Nullable RestServer rest;
+
+    /// @param citus null for a cluster without groups
+    RunningNode(
+            ConfigurationReader reader,
+            LiveSettings live,
+            HaAgent agent,
+            SwappablePeers peers,
+            NodeHost host,
+            NodeWiring.Reloaded reloaded,
+            @Nullable Citus citus) {
+        this.reader = reader;
+        this.live = live;
+        this.agent = agent;
+        this.peers = peers;
+        this.host = host;
+        this.reloaded = reloaded;
+        this.citus = citus;
+    }
+
+    HaAgent agent() {
+        return agent;
+    }
+
+    CompletableFuture<Integer> ended() {
+        return ended;
+    }
+
+    /// Starts the REST API.
+    ///
+    /// @throws IOException when the address can't be bound
+    RestServer serve(RestSettings settings) throws IOException {
+        RestServer server = RestServer.start(settings, agent, this);
+        rest = server;
+        return server;
+    }
+
+    /// @param duplicate completes when another agent has this member's name
+    /// @param parts are closed when the agent has ended
+    void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts) {
+        var _ = duplicate.thenRun(this::refuseDuplicate);
+        var _ =
+                agent.ended()
+                        .thenAccept(code ->
+                                Thread.ofVirtual()
+                                        .name("tamada-close")
+                                        .start(() -> end(code, parts)));
+        agent.start();
+        host.ready();
+    }
+
+    private void refuseDuplicate() {
+        CRITICAL.log(
+                System.Logger.Level.ERROR,
+                "Can't start; there is already a node named '" + live.local().name() + "' running");
+        LOG.log(System.Logger.Level.ERROR, "Give this member another name, or stop the other one");
+        agent.close();
+    }
+
+    /// Synchronized, so that a reload does not reopen anything.
+    private synchronized void end(int code, List<AutoCloseable> parts) {
+        closeAll(parts);
+        ended.complete(code);
+    }
+
+    static void closeAll(List<AutoCloseable> parts) {
+        for (AutoCloseable part : parts.reversed()) {
+            try {
+                part.close();
+            } catch (Exception e) {
+                LOG.log(System.Logger.Level.WARNING, "Failed to close a part of the node", e);
+            }
+        }
+    }
+
+    /// Begins a graceful shutdown.
+    void stop() {
+        if (!ended.isDone() && stopping.compareAndSet(false, true)) {
+            host.stopping();
+            agent.stop();
+        }
+    }
+
+    /// Ends the agent, after a shutdown that has begun, and waits until all parts are closed.
+    void close() {
+        if (!ended.isDone()) {
+            agent.close();
+            int _ = ended.join();
+        }
+    }
+
+    /// Reloads in the background and waits a moment, so that the next status request shows the
+    /// result.
+    @Override
+    public void reload() {
+        if (reloadWanted.compareAndSet(false, true)) {
+            try {
+                boolean _ =
+                        Thread.ofVirtual()
+                                .name("reload")
+                                .start(this::reloadQuietly)
+                                .join(RELOAD_WAIT.multipliedBy(2));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void reloadQuietly() {
+        try {
+            reloadNow();
+        } catch (NodeException e) {
+            // It is in the log.
+        }
+    }
+
+    synchronized void reloadNow() throws NodeException {
+        reloadWanted.set(false);
+        if (ended.isDone()) {
+            throw new NodeException("the node has ended");
+        }
+        host.reloading();
+        try {
+            LocalConfiguration next = reader.read();
+            for (Finding finding : next.findings()) {
+                LOG.log(
+                        finding.severity() == Finding.Severity.REFUSED
+                                ? System.Logger.Level.ERROR
+                                : System.Logger.Level.WARNING,
+                        finding.toString());
+            }
+            if (next.isRefused()) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "The configuration was not reloaded; the old one stays in force");
+                NodeChecks.refuseOn(next.findings());
+            }
+            apply(next);
+            HaStatus _ = agent.freshStatus(RELOAD_WAIT);
+        } catch (IOException | RuntimeException e) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "The configuration was not reloaded: " + e.getMessage(),
+                    e);
+            throw new NodeException(String.valueOf(e.getMessage()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            host.ready();
+        }
+    }
+
+    /// Puts all of it in force or, where a part of it is refused, nothing.
+    private void apply(LocalConfiguration read) throws IOException {
+        LocalConfiguration before = live.local();
+        List<String> waiting = new ArrayList<>();
+        LocalConfiguration next = read.reloadedOver(before, waiting);
+        if (!waiting.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Changed, but in force only after a restart of the agent: {0}",
+                    String.join(", ", waiting));
+        } else if (next.document().sameText(before.document())) {
+            LOG.log(System.Logger.Level.INFO, "No local configuration items changed.");
+        }
+        RestSettings restSettings = RestSettings.of(next.document().section("restapi"));
+        PostgresSettings postgresSettings = live.postgres(next, agent.status().settings());
+        HttpPeerClient nextPeers = NodeWiring.peers(next);
+        reloaded.with(next);
+        try {
+            RestServer serving = rest;
+            if (serving != null) {
+                serving.reload(restSettings);
+            }
+        } catch (IOException | RuntimeException e) {
+            reloaded.with(before);
+            throw e;
+        }
+        TagConflicts.of(next.tags())
+                .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
+        OpenPorts.restApi(next)
+                .ifPresent(open -> LOG.log(System.Logger.Level.WARNING, open.toString()));
+        live.use(next);
+        peers.use(nextPeers);
+        agent.reload(live.member(postgresSettings, restSettings));
+    }
+
+    @Override
+    public void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {
+        if (citus != null) {
+            citus.hear(event);
+        }
+    }
+
+    @Override
+    public boolean isServerOutdated() {
+        Path data = Path.of(String.valueOf(live.local().document().at("postgresql", "data_dir")));
+        return RunningPostmaster.of(data)
+                .filter(server ->
+                        server.isOutdated(
+                                new Preflight(live.local(), System.getenv()).serverProgram()))
+                .isPresent();
+    }
+
+    @Override
+    public int logQueueSize() {
+        return host.logQueueSize();
+    }
+
+    @Override
+    public long logRecordsLost() {
+        return host.logRecordsLost();
+    }
+}

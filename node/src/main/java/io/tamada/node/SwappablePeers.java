@@ -1,0 +1,77 @@
+package io.tamada.node;
+
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.port.PeerClient;
+import io.tamada.ha.time.Deadline;
+import io.tamada.rest.HttpPeerClient;
+import io.tamada.rest.MemberRelay;
+import java.util.Collection;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A peer client that a reload can replace, for the engine keeps the one it was given.
+final class SwappablePeers implements PeerClient, MemberRelay {
+
+    private volatile HttpPeerClient client;
+    private @Nullable HttpPeerClient previous;
+
+    SwappablePeers(HttpPeerClient first) {
+        client = first;
+    }
+
+    /// Uses another one from now on. The old one is closed with the next change, so that requests
+    /// under way get their answers.
+    synchronized void use(HttpPeerClient next) {
+        closePrevious();
+        previous = client;
+        client = next;
+    }
+
+    private void closePrevious() {
+        if (previous != null) {
+            previous.close();
+        }
+    }
+
+    @Override
+    public Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        return client.ask(peers, by);
+    }
+
+    @Override
+    public Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        return client.failsafe(ping, peers, by);
+    }
+
+    @Override
+    public Map<MemberName, Consent> votes(Candidacy candidacy, Collection<Peer> peers, Deadline by)
+            throws InterruptedException {
+        return client.votes(candidacy, peers, by);
+    }
+
+    @Override
+    public boolean isAlive(Peer peer, Deadline by) throws InterruptedException {
+        return client.isAlive(peer, by);
+    }
+
+    @Override
+    public void keepWarm(Collection<Peer> peers) {
+        client.keepWarm(peers);
+    }
+
+    @Override
+    public Reply forward(Peer to, String method, String path, @Nullable String body, Deadline by)
+            throws InterruptedException {
+        return client.forward(to, method, path, body, by);
+    }
+
+    @Override
+    public synchronized void close() {
+        closePrevious();
+        client.close();
+    }
+}

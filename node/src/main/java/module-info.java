@@ -1,0 +1,19 @@
+/// A complete, fenced member of a cluster, to embed in a Java program.
+// The agent is built later, so the compiler doesn't know it yet.
+@SuppressWarnings("module")
+module io.tamada.node {
+    requires transitive io.tamada.configuration;
+    requires transitive io.tamada.ha;
+    requires io.tamada.citus;
+    requires io.tamada.dcs;
+    requires io.tamada.pg;
+    requires io.tamada.rest;
+    requires java.sql;
+    requires static org.jspecify;
+
+    exports io.tamada.node;
+    exports io.tamada.node.generate to
+            io.tamada.agent;
+    exports io.tamada.node.log to
+            io.tamada.agent;
+}

@@ -1,0 +1,119 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.testkit.FreePorts;
+import io.tamada.testkit.server.PlainServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the doctor finds at servers that run: this member's own, and the leader's.
+@Tag("integration")
+class DoctorServerTest {
+
+    private static final String HBA =
+            """
+            local all all trust
+            host replication repl 127.0.0.0/8 scram-sha-256
+            host all all 127.0.0.0/8 scram-sha-256
+            """;
+
+    @TempDir private Path directory;
+
+    private int practices;
+
+    @Test
+    void everyFaultOfARunningServerIsNamed() throws Exception {
+        int port = FreePorts.next();
+        try (PlainServer server =
+                PlainServer.start(
+                        directory,
+                        port,
+                        "wal_log_hints = on\npassword_encryption = scram-sha-256")) {
+            server.query("ALTER ROLE postgres PASSWORD 'open-sesame-super'");
+            server.query("CREATE ROLE repl LOGIN REPLICATION PASSWORD 'open-sesame-repl'");
+            admit(server, HBA);
+            assertThat(own(server)).as("a healthy server").isEmpty();
+            assertThat(leader(server)).as("a healthy leader").isEmpty();
+
+            server.query("ALTER ROLE repl PASSWORD 'other'");
+            names(own(server), "doesn't let user repl (to stream) in", "correct the password");
+            names(leader(server), "leader node2 doesn't let user repl", "correct the password");
+            server.query("ALTER ROLE repl PASSWORD 'open-sesame-repl'");
+
+            server.query("ALTER ROLE repl NOREPLICATION");
+            names(own(server), "role repl may not replicate", "ALTER ROLE repl REPLICATION");
+            server.query("DROP ROLE repl");
+            names(own(server), "there is no role repl", "CREATE ROLE repl LOGIN REPLICATION");
+            server.query("CREATE ROLE repl LOGIN REPLICATION PASSWORD 'open-sesame-repl'");
+
+            admit(server, "host replication repl 127.0.0.0/8 reject\n" + HBA);
+            names(leader(server), "leader node2 doesn't let user repl", "pg_hba");
+            admit(server, HBA);
+            Files.writeString(server.data.resolve("pg_hba.conf"), HBA + "host all all nonsense\n");
+            names(own(server), "the server's pg_hba.conf, line 4", "correct the line");
+            admit(server, HBA);
+
+            server.query("ALTER SYSTEM SET full_page_writes = off");
+            server.query("SELECT pg_reload_conf()");
+            names(own(server), "full_page_writes is off", "switch it on");
+            server.query("ALTER SYSTEM RESET full_page_writes");
+            server.query("SELECT pg_reload_conf()");
+
+            server.query("CREATE ROLE other SUPERUSER LOGIN");
+            server.query("ALTER ROLE postgres PASSWORD 'other'");
+            names(own(server), "doesn't let user postgres in", "correct the password");
+        }
+    }
+
+    private static void admit(PlainServer server, String lines)
+            throws IOException, InterruptedException {
+        Files.writeString(server.data.resolve("pg_hba.conf"), lines);
+        server.query("SELECT pg_reload_conf()");
+    }
+
+    private static void names(List<String> said, String fault, String remedy) {
+        assertThat(said).anySatisfy(each -> assertThat(each).contains(fault, remedy));
+        assertThat(String.join("", said)).doesNotContain("open-sesame", "Exception");
+    }
+
+    /// The server belongs to the member that is examined.
+    private List<String> own(PlainServer server) throws IOException {
+        Practice practice = practice();
+        practice.yaml =
+                practice.yaml
+                        .replaceFirst("bin_dir: .*", "bin_dir: " + PlainServer.programs())
+                        .replaceFirst("data_dir: .*", "data_dir: " + server.data)
+                        .replaceFirst(
+                                "(?<=\npostgresql:\n)  listen: .*\n  connect_address: .*",
+                                "  listen: 127.0.0.1:%1$d\n  connect_address: 127.0.0.2:%1$d"
+                                        .formatted(server.port))
+                        .replaceFirst("(?s)  pg_hba:.*?  authentication:", "  authentication:");
+        return practice.examine();
+    }
+
+    /// The server is that of another member, who leads.
+    private List<String> leader(PlainServer server) throws IOException {
+        Practice practice = practice();
+        practice.shows(
+                practice.cluster()
+                        .member(
+                                MemberStatus.builder(MemberName.of("node2"))
+                                        .connUrl(
+                                                "postgres://127.0.0.1:" + server.port + "/postgres")
+                                        .build())
+                        .leader(MemberName.of("node2")));
+        return practice.examine();
+    }
+
+    private Practice practice() throws IOException {
+        return new Practice(directory.resolve("practice" + practices++));
+    }
+}

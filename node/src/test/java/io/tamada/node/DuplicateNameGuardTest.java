@@ -1,0 +1,163 @@
+package io.tamada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.PeerClient;
+import io.tamada.ha.time.Deadline;
+import io.tamada.rest.HostPort;
+import io.tamada.rest.RestSettings;
+import io.tamada.testkit.InMemoryStore;
+import io.tamada.testkit.ManualTime;
+import io.tamada.testkit.NoPeers;
+import io.tamada.testkit.StoreNetwork;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DuplicateNameGuardTest {
+
+    private static final MemberName NAME = MemberName.of("node1");
+    private static final String OWN = "http://10.0.0.1:8008/patroni";
+    private static final String OTHER = "http://10.0.0.2:8008/patroni";
+
+    private final ManualTime time = new ManualTime();
+    private final InMemoryStore memory = new InMemoryStore(time);
+    private final AtomicInteger twins = new AtomicInteger();
+
+    private DistributedConfigStore connect() {
+        return memory.dcs(NAME, Duration.ofSeconds(30), time.jumping(), StoreNetwork.PERFECT);
+    }
+
+    private DuplicateNameGuard guard(@Nullable String answeringAt) {
+        return guard(answeringAt, RestSettings.on(new HostPort("10.0.0.1", 8008)));
+    }
+
+    private DuplicateNameGuard guard(@Nullable String answeringAt, RestSettings own) {
+        return new DuplicateNameGuard(
+                connect(), new OneAnswers(answeringAt), NAME, own, twins::incrementAndGet);
+    }
+
+    private Deadline soon() {
+        return Deadline.after(time, Duration.ofSeconds(5));
+    }
+
+    private void registered(String apiUrl) throws InterruptedException {
+        DcsEntry entry = new DcsEntry.Member(MemberStatus.builder(NAME).apiUrl(apiUrl).build());
+        assertThat(connect().write(entry, Precondition.whatever(), soon()))
+                .isInstanceOf(WriteResult.Applied.class);
+    }
+
+    private static DcsEntry ownEntry() {
+        return new DcsEntry.Member(MemberStatus.builder(NAME).apiUrl(OWN).build());
+    }
+
+    @Test
+    void nothingIsWrittenBeforeTheCheckAndAllAfterIt() throws InterruptedException {
+        DuplicateNameGuard guard = guard(null);
+
+        assertThat(guard.write(ownEntry(), Precondition.whatever(), soon()))
+                .isInstanceOf(WriteResult.Unknown.class);
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
+        assertThat(guard.write(ownEntry(), Precondition.whatever(), soon()))
+                .isInstanceOf(WriteResult.Applied.class);
+        assertThat(twins).hasValue(0);
+    }
+
+    @Test
+    void aLivingNodeOfTheNameShutsTheStore() throws InterruptedException {
+        registered(OTHER);
+        DuplicateNameGuard guard = guard(OTHER);
+
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(guard.write(ownEntry(), Precondition.whatever(), soon()))
+                .isInstanceOf(WriteResult.Unknown.class);
+        assertThat(twins).hasValue(1);
+    }
+
+    @Test
+    void aDeadOneOrOurselvesDoNot() throws InterruptedException {
+        registered(OTHER);
+        assertThat(guard(null).read(soon())).isInstanceOf(ReadResult.Seen.class);
+        registered(OWN);
+        assertThat(guard(OWN).read(soon())).isInstanceOf(ReadResult.Seen.class);
+        assertThat(twins).hasValue(0);
+    }
+
+    @Test
+    void aPatroniThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
+        registered(OWN);
+        PeerClient running =
+                new NoPeers() {
+                    @Override
+                    public Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by) {
+                        return Map.of(
+                                NAME,
+                                new PeerAnswer.Answered(
+                                        false,
+                                        Lsn.of(1),
+                                        Timeline.FIRST,
+                                        Tags.NONE,
+                                        false,
+                                        null,
+                                        false));
+                    }
+                };
+        RestSettings own = RestSettings.on(new HostPort("10.0.0.1", 8008));
+
+        ReadResult read =
+                new DuplicateNameGuard(connect(), running, NAME, own, twins::incrementAndGet)
+                        .read(soon());
+
+        assertThat(read).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(twins).hasValue(1);
+    }
+
+    /// Its address was written otherwise before the last start, and the store still has it so.
+    @Test
+    void ourselvesUnderAFormerAddressAreNoTwin() throws InterruptedException {
+        for (String former : List.of("http://localhost:8008/patroni", "http://0.0.0.0:8008/x")) {
+            registered(former);
+            for (String host : List.of("127.0.0.1", "")) {
+                RestSettings own = RestSettings.on(new HostPort(host, 8008));
+                assertThat(guard(former, own).read(soon())).isInstanceOf(ReadResult.Seen.class);
+            }
+        }
+        assertThat(twins).hasValue(0);
+        String elsewhere = "http://localhost:8009/patroni";
+        registered(elsewhere);
+        RestSettings own = RestSettings.on(new HostPort("127.0.0.1", 8008));
+        assertThat(guard(elsewhere, own).read(soon())).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(twins).hasValue(1);
+    }
+
+    /// Peers of which at most one answers.
+    private static final class OneAnswers extends NoPeers {
+        private final @Nullable String apiUrl;
+
+        OneAnswers(@Nullable String apiUrl) {
+            this.apiUrl = apiUrl;
+        }
+
+        @Override
+        public boolean isAlive(Peer peer, Deadline by) {
+            return peer.apiUrl().equals(apiUrl);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.tamada.node.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.testkit.ManualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Who begins with one of our configurations gets a cluster: its servers let in their agents and
+/// the other members.
+class ExamplesTest {
+
+    private static final Path TOP = Path.of("..").toAbsolutePath().normalize();
+    private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
+
+    @TempDir private Path folder;
+
+    /// All but the one of a voter, which has no server.
+    static List<Path> members() throws IOException {
+        try (Stream<Path> files = Files.list(TOP.resolve("dist/src/main/dist/examples"))) {
+            return files.filter(file -> !file.toString().endsWith("-voter.yml")).sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("members")
+    void serversLetInWhoHasToGetIn(Path file) {
+        DcsProviders stores = DcsProviders.visibleTo(getClass().getClassLoader());
+        LocalConfiguration local = new ConfigurationReader(file, Map.of(), stores).read();
+        assertThat(local.findings()).isEmpty();
+        DiagnosticContext patient =
+                new DiagnosticContext(
+                        local,
+                        List.of(),
+                        Map.of(),
+                        new LinuxMachine(),
+                        new ManualTime(),
+                        false,
+                        null);
+        assertThat(new AccessCheck().examine(patient)).isEmpty();
+    }
+
+    @Test
+    void soDoThoseOfTheReadme() throws IOException {
+        Matcher yaml = YAML.matcher(Files.readString(TOP.resolve("README.md")));
+        assertThat(yaml.find()).isTrue();
+        serversLetInWhoHasToGetIn(Files.writeString(folder.resolve("node.yml"), yaml.group(1)));
+    }
+}

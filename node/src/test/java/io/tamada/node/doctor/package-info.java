@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.doctor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.generate;
+
+import org.jspecify.annotations.NullMarked;

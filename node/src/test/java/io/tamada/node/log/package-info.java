@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.tamada.pg.guard;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The executable file of the lease guard.
+///
+/// @param temporary it was copied out of the jar. Closing deletes the copy, which a running guard
+///   does not need.
+record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
+
+    private static final String NAME = "lease-guard";
+
+    /// Names the only directory that the program is copied to.
+    private static final String DIRECTORY_PROPERTY = "tamada.native.dir";
+
+    /// The one in the distribution, else on the PATH, else in this jar.
+    ///
+    /// @throws IOException when there is none that can run: why, and what to do
+    static GuardProgram find() throws IOException {
+        String home = System.getProperty("tamada.home");
+        Optional<Path> installed =
+                Stream.concat(
+                                Stream.ofNullable(home).map(top -> top + "/libexec"),
+                                Arrays.stream(
+                                        System.getenv().getOrDefault("PATH", "").split(":", -1)))
+                        .filter(directory -> !directory.isEmpty())
+                        .map(directory -> Path.of(directory, NAME))
+                        .filter(Files::isExecutable)
+                        .findFirst();
+        return installed.isPresent()
+                ? new GuardProgram(installed.get(), false)
+                : extract(System.getProperty("os.arch", ""), directories());
+    }
+
+    private static List<Path> directories() {
+        String chosen = System.getProperty(DIRECTORY_PROPERTY);
+        return chosen != null
+                ? List.of(Path.of(chosen))
+                : Stream.of(
+                                System.getProperty("java.io.tmpdir", "/tmp"),
+                                "/dev/shm",
+                                "/var/tmp",
+                                System.getProperty("user.home", "/"))
+                        .map(Path::of)
+                        .toList();
+    }
+
+    /// Copies it into the first directory from which it can run.
+    static GuardProgram extract(String architecture, List<Path> directories) throws IOException {
+        byte[] program = bundled(architecture.equals("amd64") ? "x86_64" : architecture);
+        List<String> problems = new ArrayList<>();
+        for (Path directory : directories) {
+            try {
+                return copy(program, directory);
+            } catch (IOException e) {
+                problems.add(directory + " (" + e + ")");
+            }
+        }
+        throw new IOException(
+                "%s can't be run from %s; set -D%s to a writable directory that is not mounted noexec"
+                        .formatted(NAME, String.join(", ", problems), DIRECTORY_PROPERTY));
+    }
+
+    private static byte[] bundled(String architecture) throws IOException {
+        try (InputStream in =
+                GuardProgram.class.getResourceAsStream(NAME + "-linux-" + architecture)) {
+            if (in == null || !System.getProperty("os.name", "").equals("Linux")) {
+                throw new IOException(
+                        "this build has no %s for %s on %s; compile it and put it on the PATH"
+                                .formatted(NAME, System.getProperty("os.name", ""), architecture));
+            }
+            return in.readAllBytes();
+        }
+    }
+
+    private static GuardProgram copy(byte[] program, Path directory) throws IOException {
+        // The new directory is private, so nobody else can replace the file.
+        GuardProgram copy =
+                new GuardProgram(
+                        Files.createTempDirectory(directory, "tamada-guard").resolve(NAME), true);
+        try {
+            Files.setPosixFilePermissions(
+                    Files.write(copy.path, program), PosixFilePermissions.fromString("r-x------"));
+            if (!Files.isExecutable(copy.path)) {
+                throw new IOException("mounted noexec");
+            }
+            return copy;
+        } catch (IOException e) {
+            copy.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (temporary) {
+                Files.deleteIfExists(path);
+                Files.deleteIfExists(Objects.requireNonNull(path.getParent()));
+            }
+        } catch (IOException e) {
+            // A leftover copy must not fail a guard that is on duty.
+        }
+    }
+}
