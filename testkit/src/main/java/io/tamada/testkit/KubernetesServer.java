@@ -39,6 +39,7 @@ public final class KubernetesServer implements AutoCloseable {
     private final int etcdPeerPort = FreePorts.next();
     private final Certificates authority;
     private final HttpClient http;
+    private boolean acceptsCertificates;
     private @Nullable Process etcd;
     private @Nullable Process server;
 
@@ -89,9 +90,15 @@ public final class KubernetesServer implements AutoCloseable {
                 true);
     }
 
-    /// Signs the client certificates that it accepts; the common name is the user.
+    /// Signs the server's certificate.
     public Certificates authority() {
         return authority;
+    }
+
+    /// From its next start on, a client with a certificate of [#authority] is the user of its
+    /// common name.
+    public void acceptClientCertificates() {
+        acceptsCertificates = true;
     }
 
     /// Starts what doesn't run, and waits until it answers.
@@ -150,7 +157,7 @@ public final class KubernetesServer implements AutoCloseable {
                 "--secure-port=" + port,
                 "--tls-cert-file=" + certificates.resolve("server.crt"),
                 "--tls-private-key-file=" + certificates.resolve("server.key"),
-                "--client-ca-file=" + authority.ca(),
+                "--client-ca-file=" + (acceptsCertificates ? authority.ca() : ""),
                 "--authorization-mode=RBAC",
                 "--token-auth-file=" + folder.resolve("tokens.csv"),
                 "--service-account-issuer=https://kubernetes.default.svc",

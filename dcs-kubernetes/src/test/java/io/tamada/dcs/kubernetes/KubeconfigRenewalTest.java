@@ -22,7 +22,10 @@ class KubeconfigRenewalTest extends OnApiServer {
 
     /// Only the renewed certificates may learn that the object is absent.
     @BeforeAll
-    static void grantRights() {
+    static void grantRights() throws IOException {
+        server().acceptClientCertificates();
+        server().kill();
+        server().start();
         server().ask(
                         "POST",
                         "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
