@@ -83,7 +83,8 @@ class MixedClusterTest {
                         .environment("KUBECONFIG", server.kubeconfig("prod").toString()));
     }
 
-    private void play(ClusterBuilder builder) throws Exception {
+    /// The scenario, on the DCS of this builder.
+    void play(ClusterBuilder builder) throws Exception {
         cluster =
                 builder.timings(TIMINGS)
                         .dynamic("{synchronous_mode: true, synchronous_node_count: 2}")
