@@ -61,8 +61,8 @@
     </dependency>
     <!-- The voter's file. -->
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-configuration</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

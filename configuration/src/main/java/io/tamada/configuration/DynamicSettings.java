@@ -58,7 +58,7 @@ final class DynamicSettings {
                     dynamic(
                                     "primary_start_timeout",
                                     seconds(0),
-                                    "How long a crashed primary may take before another takes over.")
+                                    "How long a primary that is starting or accepts no connections may make no progress before a failover.")
                             .or("300"),
                     dynamic(
                             "master_start_timeout",

@@ -55,4 +55,7 @@ public final class Findings {
     public boolean valid() {
         return all.stream().allMatch(f -> f.severity() == Severity.NOTICE);
     }
+
+    /// None yet.
+    public Findings() {}
 }

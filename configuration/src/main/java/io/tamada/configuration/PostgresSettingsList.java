@@ -282,7 +282,7 @@ final class PostgresSettingsList {
                                                 "postgresql.pg_ctl_timeout",
                                                 new ValueType.Amount(
                                                         ValueType.Amount.Unit.SECONDS, 1, 86_400),
-                                                "How long starts, stops and restarts may take.")
+                                                "How long a start, stop or restart is waited for; one that makes progress goes on.")
                                         .or("60"),
                                 both(
                                         "postgresql.pre_promote",

@@ -67,7 +67,7 @@ record ClusterRoleChange(Ctl ctl, boolean demote, @Nullable Map<String, Object> 
             if (leader != null && isWanted(leader) && leader.isRunning() && settled) {
                 ctl.console()
                         .line(
-                                "%s ClusterDcs %s is %s"
+                                "%s Cluster %s is %s"
                                         .formatted(
                                                 now(),
                                                 cluster.name(),

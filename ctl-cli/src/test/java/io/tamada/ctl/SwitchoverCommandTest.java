@@ -111,10 +111,8 @@ class SwitchoverCommandTest {
                 .endsWith(
                         """
                         Switchover failed, details: 503, Switchover failed
-                        2026-11-23 17:59:59  pg0: Clearing the request: no candidate is healthy.
-                            Rule: clear_request
-                            Because: pg1 is behind
-                            Outcome: applied
+                        Reason: clearing the request: no candidate is healthy
+                            pg1 is behind
                         """);
     }
 

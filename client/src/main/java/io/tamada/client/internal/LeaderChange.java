@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Switchover and failover.
@@ -201,7 +202,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 for (Object entry : entries.reversed()) {
                     if (entry instanceof Map<?, ?> fields
                             && "clear_request".equals(fields.get("rule"))) {
-                        return "\n" + fields.get("decision");
+                        List<?> because = fields.get("because") instanceof List<?> list ? list : List.of();
+return "\nReason: " + fields.get("decision") + because.stream().map(line -> "\n    " + line).collect(Collectors.joining());
                     }
                 }
             }

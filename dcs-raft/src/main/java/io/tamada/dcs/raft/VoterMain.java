@@ -1,23 +1,17 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.configuration.GivenSettings;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.Reader;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 
 /// `tamada-raft-voter CONFIG.yml`: a node of the group that runs no PostgreSQL, so that two members
 /// and it have a majority when one of them is lost.
@@ -96,33 +90,11 @@ public final class VoterMain {
             throw new IllegalArgumentException(
                     file + " is a folder; name the file that has the section 'raft'");
         }
-        LoaderOptions options = new LoaderOptions();
-        options.setMaxAliasesForCollections(20);
-        options.setAllowDuplicateKeys(false);
-        try (Reader reader = Files.newBufferedReader(file)) {
-            Object root = new Yaml(new SafeConstructor(options)).load(reader);
-            if (root instanceof Map<?, ?> map && map.get("raft") instanceof Map<?, ?> raft) {
-                ConfigDocument section = ConfigDocument.of(Map.of("raft", raft)).section("raft");
-                return section;
-            }
-            throw new IllegalArgumentException(file + " has no section 'raft'");
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException("there is no file " + file, e);
-        } catch (AccessDeniedException e) {
-            throw new IllegalArgumentException(file + " can't be read: permission denied", e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(file + " can't be read: " + e, e);
-        } catch (MarkedYAMLException e) {
-            String place =
-                    e.getProblemMark() == null
-                            ? ""
-                            : ":"
-                                    + (e.getProblemMark().getLine() + 1)
-                                    + ":"
-                                    + (e.getProblemMark().getColumn() + 1);
-            throw new IllegalArgumentException(file + place + ": " + e.getProblem(), e);
-        } catch (YAMLException e) {
-            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
-        }
+        if (Files.notExists(file)) { throw new IllegalArgumentException("there is no file " + file); }
+// The members' reader, so that a password means the same here.
+GivenSettings given = new ConfigurationReader(file, Map.of(), DcsProviders.of(new RaftProvider())).given();
+if (!given.findings().isEmpty()) { throw new IllegalArgumentException(given.findings().getFirst().toString()); }
+if (!(given.document().at("raft") instanceof Map<?, ?>)) { throw new IllegalArgumentException(file + " has no section 'raft'"); }
+return given.document().section("raft");
     }
 }

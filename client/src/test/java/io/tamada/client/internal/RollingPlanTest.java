@@ -1,0 +1,67 @@
+package io.tamada.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Versioned;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RollingPlanTest {
+
+    private static MemberStatus member(String name, String from, String to) {
+        return MemberStatus.builder(MemberName.of(name)).state("running").role(name.equals("a") ? "primary" : "replica").replicationState("streaming").pendingRestart(new PendingRestart(Map.of("max_connections", new PendingRestart.Change(from, to)))).build();
+    }
+
+    private static String plan(boolean synchronous, List<MemberStatus> members, List<MemberStatus> needed) {
+        ClusterView.Builder view = ClusterView.builder().leader(new LeaderKey.HeldBy(MemberName.of("a"), new Revision("1"), null)).sync(new Versioned<>(SyncState.of(MemberName.of("a"), List.of(MemberName.of("b")), 0), new Revision("1")));
+        members.forEach(view::member);
+        ClusterSettings settings = ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", synchronous)));
+        return new RollingPlan(new GroupView(null, view.build(), settings), needed).steps().stream().map(step -> step.action() + " " + step.member()).collect(Collectors.joining(", "));
+    }
+
+    private static List<MemberStatus> changing(String from, String to, String... names) {
+        return Stream.of(names).map(name -> member(name, from, to)).toList();
+    }
+
+    @Test
+    void aRaisedValueGoesToAsynchronousStandbysFirstAndEndsWithOneSwitchover() {
+        List<MemberStatus> all = changing("100", "200", "a", "b", "c");
+
+        assertThat(plan(true, all, all)).isEqualTo("RESTART_STANDBY c, RESTART_STANDBY b, SWITCHOVER a");
+        assertThat(plan(true, all, all.subList(0, 1))).isEqualTo("SWITCHOVER a");
+    }
+
+    @Test
+    void aLoweredValueGoesToTheLeaderFirst() {
+        List<MemberStatus> all = changing("200", "100", "a", "b");
+
+        assertThat(plan(false, all, all)).isEqualTo("RESTART_LEADER a, RESTART_STANDBY b");
+    }
+
+    @Test
+    void theLastSynchronousStandbyIsNotTakenDown() {
+        List<MemberStatus> all = changing("100", "200", "a", "b");
+
+        assertThatThrownBy(() -> plan(true, all, all)).hasMessageContaining("b is the last synchronous standby");
+    }
+
+    @Test
+    void aSingleMemberRestartsInPlace() {
+        List<MemberStatus> all = changing("100", "200", "a");
+
+        assertThat(plan(false, all, all)).isEqualTo("RESTART_LEADER a");
+    }
+}
