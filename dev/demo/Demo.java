@@ -55,19 +55,23 @@ public final class Demo {
         this.size = cluster.members().size();
     }
 
-    /// @param arguments folder, distribution, folder of PostgreSQL's programs, number of members, then `sync`, `keep`, `check`
-    public static void main(String[] arguments) throws IOException {
+    /// @param arguments folder, distribution, folder of PostgreSQL's programs, number of members, then `sync`, `keep`, `check`, `pooler`
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path folder = Path.of(arguments[0]);
         List<String> flags = List.of(arguments).subList(4, arguments.length);
         boolean synchronous = flags.contains("sync");
         Cluster cluster = new ClusterBuilder(folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]))
                 .members(Integer.parseInt(arguments[3]))
-                .timings(Timings.FAST)
+                .timings(flags.contains("pooler") ? Timings.TESTS : Timings.FAST)
                 .dynamic("synchronous_mode: " + synchronous)
                 .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));
         Runtime.getRuntime().addShutdownHook(cleanUp);
+        if (flags.contains("pooler")) {
+            Path pgbouncer = folder.resolve("pgbouncer/bin/pgbouncer");
+            System.exit(new PoolerDemo(cluster, Path.of(arguments[2])).run(pgbouncer) ? 0 : 1);
+        }
         boolean good = new Demo(cluster, folder, synchronous).run(flags.contains("keep"));
         if (flags.contains("keep") && good) {
             Runtime.getRuntime().removeShutdownHook(cleanUp);

@@ -52,6 +52,7 @@ final class AgentSettings {
         all.addAll(global());
         all.addAll(log());
         all.addAll(journal());
+        all.addAll(pgBouncer());
         all.addAll(restApi());
         all.addAll(peers());
         all.addAll(tags());
@@ -191,6 +192,49 @@ final class AgentSettings {
                         .or("false")
                         .with(Effect.RESTART)
                         .env("JOURNAL_OBSERVATIONS"));
+    }
+
+    private static List<Setting> pgBouncer() {
+        return List.of(
+                local(
+                                "pgbouncer.instances",
+                                LISTING,
+                                "The PgBouncer instances that this member pauses and repoints: `host:port`, or a socket directory and port.")
+                        .with(Effect.RESTART),
+                local("pgbouncer.authentication.username", TEXT, "One of their `admin_users`.")
+                        .or("pgbouncer")
+                        .with(Effect.RESTART),
+                local("pgbouncer.authentication.password", OPTIONAL_TEXT, "That user's password.")
+                        .asSecret()
+                        .with(Effect.RESTART),
+                local(
+                                "pgbouncer.include_file",
+                                TEXT,
+                                "The file that their `[databases]` section includes. The agent writes the primary's address into it.")
+                        .with(Effect.RESTART),
+                local(
+                                "pgbouncer.databases",
+                                MAPPING,
+                                "Database names, each with further options such as `dbname=app pool_size=10`. Default: `*` without options.")
+                        .with(Effect.RESTART),
+                local(
+                                "pgbouncer.pause_timeout",
+                                seconds(1),
+                                "How long a switchover or restart waits for running transactions.")
+                        .or("10")
+                        .with(Effect.RESTART),
+                local(
+                                "pgbouncer.on_pause_timeout",
+                                choice("abandon", "force"),
+                                "What happens then: the change is abandoned, or the transactions are aborted.")
+                        .or("abandon")
+                        .with(Effect.RESTART),
+                local(
+                                "pgbouncer.resume_timeout",
+                                seconds(1),
+                                "How long after `pause_timeout` a paused instance is resumed at the latest.")
+                        .or("60")
+                        .with(Effect.RESTART));
     }
 
     private static List<Setting> restApi() {

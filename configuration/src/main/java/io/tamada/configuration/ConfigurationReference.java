@@ -100,6 +100,7 @@ public final class ConfigurationReference {
         titles.put("ctl", "Requests to members");
         titles.put("log", "Log");
         titles.put("journal", "Journal of decisions");
+        titles.put("pgbouncer", "PgBouncer");
         titles.put("watchdog", "Watchdog");
         titles.put("citus", "Citus");
         return titles;

@@ -14,6 +14,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -21,6 +22,8 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.node.log.JournalFile;
 import io.tamada.node.log.JournalSettings;
 import io.tamada.node.log.Redactor;
+import io.tamada.node.pooler.PoolerSettings;
+import io.tamada.node.pooler.Poolers;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.HttpPeerClient;
@@ -29,10 +32,12 @@ import io.tamada.rest.PeerSettings;
 import io.tamada.rest.ProductVersion;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -112,13 +117,16 @@ final class NodeWiring {
         Fencing fencing = Fencing.start(local, postgresSettings, time);
         Watchdog watchdog = added(ofAgent, fencing.asOne());
         JournalFile journal = journal();
+        PoolerSettings pooling = PoolerSettings.of(local.document().section("pgbouncer"));
+        Poolers poolers = pooling == null ? null : added(parts, new Poolers(pooling, psql(), time));
+        PostgresControl control = citus == null ? postgres : added(parts, citus).over(postgres);
 
         HaAgent agent =
                 HaAgent.builder()
                         .scope(local.scope())
                         .member(live.member(postgresSettings, restSettings))
                         .store(store)
-                        .postgres(citus == null ? postgres : added(parts, citus).over(postgres))
+                        .postgres(poolers == null ? control : poolers.over(control, peers))
                         .peers(peers)
                         .watchdog(watchdog)
                         .time(time)
@@ -136,12 +144,16 @@ final class NodeWiring {
                     store.reload(next.document().section(next.storeSection()));
                     postgres.readFilesAgain();
                 };
-        RunningNode running = new RunningNode(reader, live, agent, peers, host, everywhere, citus);
+        RunningNode running =
+                new RunningNode(reader, live, agent, peers, host, everywhere, citus, poolers);
         parts.add(running.serve(restSettings));
         parts.add(agent.listen(listeners));
         live.follow(agent);
         if (citus != null) {
             citus.join(agent);
+        }
+        if (poolers != null) {
+            poolers.join(agent);
         }
         cache.follow(agent);
         running.start(duplicate, parts);
@@ -151,6 +163,14 @@ final class NodeWiring {
     private static <T extends AutoCloseable> T added(List<AutoCloseable> list, T part) {
         list.add(part);
         return part;
+    }
+
+    private String psql() {
+        Object directory = local.document().at("postgresql", "bin_dir");
+        Path own = Path.of(Objects.toString(directory, ""), "psql");
+        return directory != null && Files.isExecutable(own)
+                ? own.toAbsolutePath().toString()
+                : "psql";
     }
 
     /// Null when none is configured.

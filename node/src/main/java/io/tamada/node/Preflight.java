@@ -4,6 +4,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.rest.RestSettings;
@@ -94,6 +95,7 @@ final class Preflight {
                 ClusterSettings.of(
                         configuration.usable(configuration.firstDynamic(), new ArrayList<>()));
         part("postgresql", () -> new LiveSettings(configuration).postgres(first));
+        part("pgbouncer", () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
         part("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
     }
 

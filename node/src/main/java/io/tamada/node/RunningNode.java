@@ -6,6 +6,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaStatus;
+import io.tamada.node.pooler.Poolers;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.HttpPeerClient;
@@ -38,6 +39,7 @@ final class RunningNode implements HostProgram {
     private final NodeHost host;
     private final NodeWiring.Reloaded reloaded;
     private final @Nullable Citus citus;
+    private final @Nullable Poolers poolers;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
     private final AtomicBoolean reloadWanted = new AtomicBoolean();
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -51,7 +53,9 @@ final class RunningNode implements HostProgram {
             SwappablePeers peers,
             NodeHost host,
             NodeWiring.Reloaded reloaded,
-            @Nullable Citus citus) {
+            @Nullable Citus citus,
+            @Nullable Poolers poolers) {
+        this.poolers = poolers;
         this.reader = reader;
         this.live = live;
         this.agent = agent;
@@ -232,6 +236,18 @@ final class RunningNode implements HostProgram {
     public void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {
         if (citus != null) {
             citus.hear(event);
+        }
+    }
+
+    @Override
+    public boolean pausePoolers(String leader) throws InterruptedException {
+        return poolers == null || poolers.pause(leader);
+    }
+
+    @Override
+    public void resumePoolers() throws InterruptedException {
+        if (poolers != null) {
+            poolers.resume();
         }
     }
 

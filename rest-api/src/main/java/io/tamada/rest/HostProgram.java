@@ -16,6 +16,17 @@ public interface HostProgram {
     /// @param event as it came
     default void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {}
 
+    /// The leader is about to stop its server. Returns when this member's connection poolers are
+    /// paused, or their timeout is over.
+    ///
+    /// @return false when transactions are still running
+    default boolean pausePoolers(String leader) throws InterruptedException {
+        return true;
+    }
+
+    /// The leader's server runs again, or was not stopped.
+    default void resumePoolers() throws InterruptedException {}
+
     /// Whether the installed PostgreSQL differs from the one that is running, as after a minor
     /// upgrade.
     default boolean isServerOutdated() {

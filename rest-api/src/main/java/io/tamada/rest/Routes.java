@@ -293,6 +293,15 @@ final class Routes implements AutoCloseable {
                         .answers(409, "This member's word binds it to another: to which, and why.")
                         .answers(500, "This member leads itself."),
                 failsafe::put);
+        change(
+                "POST",
+                "/pooler",
+                Operation.of("The leader has this member's PgBouncer paused or resumed.")
+                        .body("`action` (`pause` or `resume`) and `leader`.")
+                        .answers(200, "Done, or the member has no PgBouncer.")
+                        .answers(400, "Something is missing.")
+                        .answers(409, "Transactions have outlasted `pgbouncer.pause_timeout`."),
+                new PoolerEndpoint(program, bytesMax)::post);
         for (String path : List.of("/citus", "/mpp")) {
             change(
                     "POST",

@@ -202,8 +202,13 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 for (Object entry : entries.reversed()) {
                     if (entry instanceof Map<?, ?> fields
                             && "clear_request".equals(fields.get("rule"))) {
-                        List<?> because = fields.get("because") instanceof List<?> list ? list : List.of();
-return "\nReason: " + fields.get("decision") + because.stream().map(line -> "\n    " + line).collect(Collectors.joining());
+                        List<?> because =
+                                fields.get("because") instanceof List<?> list ? list : List.of();
+                        return "\nReason: "
+                                + fields.get("decision")
+                                + because.stream()
+                                        .map(line -> "\n    " + line)
+                                        .collect(Collectors.joining());
                     }
                 }
             }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -22,14 +21,33 @@ import org.junit.jupiter.api.Test;
 class RollingPlanTest {
 
     private static MemberStatus member(String name, String from, String to) {
-        return MemberStatus.builder(MemberName.of(name)).state("running").role(name.equals("a") ? "primary" : "replica").replicationState("streaming").pendingRestart(new PendingRestart(Map.of("max_connections", new PendingRestart.Change(from, to)))).build();
+        return MemberStatus.builder(MemberName.of(name))
+                .state("running")
+                .role(name.equals("a") ? "primary" : "replica")
+                .replicationState("streaming")
+                .pendingRestart(
+                        new PendingRestart(
+                                Map.of("max_connections", new PendingRestart.Change(from, to))))
+                .build();
     }
 
-    private static String plan(boolean synchronous, List<MemberStatus> members, List<MemberStatus> needed) {
-        ClusterView.Builder view = ClusterView.builder().leader(new LeaderKey.HeldBy(MemberName.of("a"), new Revision("1"), null)).sync(new Versioned<>(SyncState.of(MemberName.of("a"), List.of(MemberName.of("b")), 0), new Revision("1")));
+    private static String plan(
+            boolean synchronous, List<MemberStatus> members, List<MemberStatus> needed) {
+        ClusterView.Builder view =
+                ClusterView.builder()
+                        .leader(MemberName.of("a"))
+                        .sync(
+                                new Versioned<>(
+                                        SyncState.of(
+                                                MemberName.of("a"), List.of(MemberName.of("b")), 0),
+                                        new Revision("1")));
         members.forEach(view::member);
-        ClusterSettings settings = ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", synchronous)));
-        return new RollingPlan(new GroupView(null, view.build(), settings), needed).steps().stream().map(step -> step.action() + " " + step.member()).collect(Collectors.joining(", "));
+        ClusterSettings settings =
+                ClusterSettings.of(ConfigDocument.of(Map.of("synchronous_mode", synchronous)));
+        return new RollingPlan(new GroupView(null, view.build(), settings), needed)
+                .steps().stream()
+                        .map(step -> step.action() + " " + step.member())
+                        .collect(Collectors.joining(", "));
     }
 
     private static List<MemberStatus> changing(String from, String to, String... names) {
@@ -40,7 +58,8 @@ class RollingPlanTest {
     void aRaisedValueGoesToAsynchronousStandbysFirstAndEndsWithOneSwitchover() {
         List<MemberStatus> all = changing("100", "200", "a", "b", "c");
 
-        assertThat(plan(true, all, all)).isEqualTo("RESTART_STANDBY c, RESTART_STANDBY b, SWITCHOVER a");
+        assertThat(plan(true, all, all))
+                .isEqualTo("RESTART_STANDBY c, RESTART_STANDBY b, SWITCHOVER a");
         assertThat(plan(true, all, all.subList(0, 1))).isEqualTo("SWITCHOVER a");
     }
 
@@ -55,7 +74,8 @@ class RollingPlanTest {
     void theLastSynchronousStandbyIsNotTakenDown() {
         List<MemberStatus> all = changing("100", "200", "a", "b");
 
-        assertThatThrownBy(() -> plan(true, all, all)).hasMessageContaining("b is the last synchronous standby");
+        assertThatThrownBy(() -> plan(true, all, all))
+                .hasMessageContaining("b is the last synchronous standby");
     }
 
     @Test

@@ -90,11 +90,19 @@ public final class VoterMain {
             throw new IllegalArgumentException(
                     file + " is a folder; name the file that has the section 'raft'");
         }
-        if (Files.notExists(file)) { throw new IllegalArgumentException("there is no file " + file); }
-// The members' reader, so that a password means the same here.
-GivenSettings given = new ConfigurationReader(file, Map.of(), DcsProviders.of(new RaftProvider())).given();
-if (!given.findings().isEmpty()) { throw new IllegalArgumentException(given.findings().getFirst().toString()); }
-if (!(given.document().at("raft") instanceof Map<?, ?>)) { throw new IllegalArgumentException(file + " has no section 'raft'"); }
-return given.document().section("raft");
+        if (Files.notExists(file)) {
+            throw new IllegalArgumentException("there is no file " + file);
+        }
+        // The members' reader, so that a password means the same here.
+        GivenSettings given =
+                new ConfigurationReader(file, Map.of(), DcsProviders.of(new RaftProvider()))
+                        .given();
+        if (!given.findings().isEmpty()) {
+            throw new IllegalArgumentException(given.findings().getFirst().toString());
+        }
+        if (!(given.document().at("raft") instanceof Map<?, ?>)) {
+            throw new IllegalArgumentException(file + " has no section 'raft'");
+        }
+        return given.document().section("raft");
     }
 }

@@ -43,13 +43,18 @@ class ClusterClientTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private Cluster start() throws Exception {
-        Cluster cluster = clusters.in(folder).dcs(Dcs.etcd(clusters.etcd(folder).port())).dynamic("{synchronous_mode: true, synchronous_mode_strict: true}").start();
+        Cluster cluster =
+                clusters.in(folder)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}")
+                        .start();
         cluster.awaitSynchronousStandby();
         return cluster;
     }
 
     private ClusterClient client(Cluster cluster) {
-        return clusters.closing(ClusterClient.fromConfig(cluster.members().getFirst().configuration()).open());
+        return clusters.closing(
+                ClusterClient.fromConfig(cluster.members().getFirst().configuration()).open());
     }
 
     @Test
@@ -62,31 +67,58 @@ class ClusterClientTest {
 
         assertRefused(client.switchover(SwitchoverRequest.to("nobody")), "nobody does not exist");
         assertRefused(client.failover(first), "already the leader");
-        assertRefused(client.restart("nobody", RestartOptions.NOW), "its members are pg1, pg2, pg3");
+        assertRefused(
+                client.restart("nobody", RestartOptions.NOW), "its members are pg1, pg2, pg3");
         assertRefused(client.reinitialize(first, false), "leader");
         assertRefused(client.editConfig(Map.of("ttl", "soon")), "ttl");
         assertRefused(client.resume(), "not paused");
         assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.state().paused()).isTrue();
         assertThat(client.resume().outcome()).isEqualTo(Outcome.DONE);
-        assertThat(client.switchover(SwitchoverRequest.toBest().scheduledAt(OffsetDateTime.parse("2100-01-01T00:00:00Z"))).outcome()).isEqualTo(Outcome.ACCEPTED);
+        assertThat(
+                        client.switchover(
+                                        SwitchoverRequest.toBest()
+                                                .scheduledAt(
+                                                        OffsetDateTime.parse(
+                                                                "2100-01-01T00:00:00Z")))
+                                .outcome())
+                .isEqualTo(Outcome.ACCEPTED);
         assertThat(client.cancelSwitchover().message()).startsWith("Success");
 
-        Eventually.await("a switchover is possible", () -> client.checkSwitchover(SwitchoverRequest.toBest()).isPossible());
+        Eventually.await(
+                "a switchover is possible",
+                () -> client.checkSwitchover(SwitchoverRequest.toBest()).isPossible());
         assertThat(client.switchover(SwitchoverRequest.toBest()).outcome()).isEqualTo(Outcome.DONE);
         cluster.awaitHealthy();
         cluster.awaitSynchronousStandby();
         Member second = cluster.awaitPrimary();
-        Eventually.await("the watch and the history", () -> seen.getLast().leader().orElseThrow().name().equals(second.name()) && client.history().size() == 1);
+        Eventually.await(
+                "the watch and the history",
+                () ->
+                        seen.getLast().leader().orElseThrow().name().equals(second.name())
+                                && client.history().size() == 1);
 
-        Map<String, String> login = Map.of("user", Account.APPLICATION.user(), "password", Account.APPLICATION.password());
-        try (PrimaryDataSource primary = new PrimaryDataSource(client, "postgres", login); HikariDataSource pool = new HikariDataSource()) {
+        Map<String, String> login =
+                Map.of(
+                        "user",
+                        Account.APPLICATION.user(),
+                        "password",
+                        Account.APPLICATION.password());
+        try (PrimaryDataSource primary = new PrimaryDataSource(client, "postgres", login);
+                HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(primary);
             pool.setMaximumPoolSize(2);
             pool.setConnectionTimeout(Cluster.TIMEOUT.toMillis());
             assertThat(query(pool, "CREATE TABLE visits AS SELECT 1")).isEmpty();
             second.killHost();
-            Eventually.await("the broken connections are replaced", Cluster.TIMEOUT, () -> query(pool, "INSERT INTO visits VALUES (2) RETURNING (SELECT min(v::text) FROM visits v)").equals("(1)"));
+            Eventually.await(
+                    "the broken connections are replaced",
+                    Cluster.TIMEOUT,
+                    () ->
+                            query(
+                                            pool,
+                                            "INSERT INTO visits VALUES (2) RETURNING (SELECT min(v::text) FROM visits v)")
+                                    .equals("(1)"));
         }
     }
 
@@ -96,8 +128,11 @@ class ClusterClientTest {
     }
 
     private static String query(DataSource pool, String sql) throws SQLException {
-        try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement()) {
-            return statement.execute(sql) && statement.getResultSet().next() ? statement.getResultSet().getString(1) : "";
+        try (Connection connection = pool.getConnection();
+                Statement statement = connection.createStatement()) {
+            return statement.execute(sql) && statement.getResultSet().next()
+                    ? statement.getResultSet().getString(1)
+                    : "";
         }
     }
 
@@ -109,23 +144,28 @@ class ClusterClientTest {
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
             changeMaxConnections(client, 70);
-            assertThat(cluster.ctl("restart", "demo", "--rolling", "--dry-run")).contains("1. restart standby", "3. switch over from", "Nothing was changed");
+            assertThat(cluster.ctl("restart", "demo", "--rolling", "--dry-run"))
+                    .contains("1. restart standby", "3. switch over from", "Nothing was changed");
             Member broken = cluster.synchronousStandbys().getFirst();
             Member restarted = cluster.asynchronousStandbys().getFirst();
             Path auto = broken.data().resolve("postgresql.auto.conf");
             Files.writeString(auto, "shared_preload_libraries = missing\n");
 
-            assertRefused(client.rollingRestart(RollingRestartOptions.NEEDED), "stopped at " + broken.name());
+            assertRefused(
+                    client.rollingRestart(RollingRestartOptions.NEEDED),
+                    "stopped at " + broken.name());
 
             String started = restarted.startTime();
             Files.writeString(auto, "");
             cluster.awaitHealthy();
-            assertThat(cluster.ctl("restart", "demo", "--rolling", "--force")).contains("Rolling restart is complete");
+            assertThat(cluster.ctl("restart", "demo", "--rolling", "--force"))
+                    .contains("Rolling restart is complete");
             assertThat(restarted.startTime()).isEqualTo(started);
             assertApplied(cluster, client, "70");
 
             changeMaxConnections(client, 60);
-            assertThat(client.rollingRestart(RollingRestartOptions.NEEDED).outcome()).isEqualTo(Outcome.DONE);
+            assertThat(client.rollingRestart(RollingRestartOptions.NEEDED).outcome())
+                    .isEqualTo(Outcome.DONE);
             assertApplied(cluster, client, "60");
             writes.awaitMore(2);
         }
@@ -133,14 +173,32 @@ class ClusterClientTest {
     }
 
     private static void changeMaxConnections(ClusterClient client, int value) {
-        assertThat(client.editConfig(Map.of("postgresql", Map.of("parameters", Map.of("max_connections", value)))).outcome()).isEqualTo(Outcome.DONE);
-        Eventually.await("a restart is pending", () -> client.members().stream().allMatch(member -> member.details().isRestartPending()));
+        assertThat(
+                        client.editConfig(
+                                        Map.of(
+                                                "postgresql",
+                                                Map.of(
+                                                        "parameters",
+                                                        Map.of("max_connections", value))))
+                                .outcome())
+                .isEqualTo(Outcome.DONE);
+        Eventually.await(
+                "a restart is pending",
+                () ->
+                        client.members().stream()
+                                .allMatch(member -> member.details().isRestartPending()));
     }
 
-    private static void assertApplied(Cluster cluster, ClusterClient client, String value) throws SQLException {
+    private static void assertApplied(Cluster cluster, ClusterClient client, String value)
+            throws SQLException {
         for (Member member : cluster.members()) {
             assertThat(member.query("SHOW max_connections")).as(member.name()).isEqualTo(value);
         }
-        Eventually.await("one switchover, and nothing left to do", () -> client.history().size() == 1 && client.planRollingRestart(RollingRestartOptions.NEEDED).isEmpty());
+        Eventually.await(
+                "one switchover, and nothing left to do",
+                () ->
+                        client.history().size() == 1
+                                && client.planRollingRestart(RollingRestartOptions.NEEDED)
+                                        .isEmpty());
     }
 }

@@ -4,7 +4,8 @@ import io.tamada.node.TamadaNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// An application with an embedded member. It closes the node when a file `close` appears beside the configuration, and then keeps running.
+/// An application with an embedded member. It closes the node when a file `close` appears beside
+/// the configuration, and then keeps running.
 public final class EmbeddedMember {
 
     private EmbeddedMember() {}

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Members inside an application, with exactly the jars that Maven resolves for the projects in `examples/backends`.
+/// Members inside an application, with exactly the jars that Maven resolves for the projects in
+/// `examples/backends`.
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EmbeddedTest {
@@ -42,11 +43,22 @@ class EmbeddedTest {
 
     private Software application(String project, String main) throws IOException {
         Path built = PROJECTS.resolve(project).resolve("target");
-        Path script = Files.writeString(folder.resolve("application"), """
-                #!/bin/sh
-                exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp '%s/lib/*:%s/classes:%s' %s "$@"
-                """.formatted(System.getProperty("java.home"), built, built, Path.of("target/test-classes").toAbsolutePath(), main));
-        return new Software(Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------")), Programs.tamada().ctl());
+        Path script =
+                Files.writeString(
+                        folder.resolve("application"),
+                        """
+                        #!/bin/sh
+                        exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp '%s/lib/*:%s/classes:%s' %s "$@"
+                        """
+                                .formatted(
+                                        System.getProperty("java.home"),
+                                        built,
+                                        built,
+                                        Path.of("target/test-classes").toAbsolutePath(),
+                                        main));
+        return new Software(
+                Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------")),
+                Programs.tamada().ctl());
     }
 
     private interface Ending {
@@ -60,7 +72,12 @@ class EmbeddedTest {
         for (Member member : cluster.members()) {
             member.start(application);
         }
-        List<Ending> endings = List.of(EmbeddedTest::close, Member::terminate, Member::killAgent, leader -> Freezer.freeze(leader.agent().orElseThrow()));
+        List<Ending> endings =
+                List.of(
+                        EmbeddedTest::close,
+                        Member::terminate,
+                        Member::killAgent,
+                        leader -> Freezer.freeze(leader.agent().orElseThrow()));
         for (Ending ending : endings) {
             cluster.awaitHealthy();
             Member old = cluster.awaitPrimary();
@@ -70,12 +87,15 @@ class EmbeddedTest {
             try (writes) {
                 writes.awaitMore(1);
                 ending.of(old);
-                Eventually.await(successor + " has the leader key", () -> successor.rest().status("/leader") == 200);
+                Eventually.await(
+                        successor + " has the leader key",
+                        () -> successor.rest().status("/leader") == 200);
                 successorLeads = new SystemTime().nanos();
                 assertThat(old.isPrimary()).isFalse();
                 cluster.awaitPrimaryAmong(List.of(successor));
             }
-            assertThat(writes.commits()).noneMatch(commit -> commit.sentNanos() - successorLeads > 0);
+            assertThat(writes.commits())
+                    .noneMatch(commit -> commit.sentNanos() - successorLeads > 0);
             old.killHost();
             if (!ending.equals(endings.getLast())) {
                 old.start();
@@ -85,23 +105,28 @@ class EmbeddedTest {
 
     private static void close(Member leader) throws IOException {
         long before = closings(leader);
-Files.createFile(leader.configuration().resolveSibling("close"));
-Eventually.await("close() returns", () -> closings(leader) > before);
-assertThat(leader.postmaster()).isEmpty(); }
-
-private static long closings(Member member) throws IOException { return member.log().lines().filter("closed"::equals).count();
+        Files.createFile(leader.configuration().resolveSibling("close"));
+        Eventually.await("close() returns", () -> closings(leader) > before);
+        assertThat(leader.postmaster()).isEmpty();
     }
 
-    /// The projects with etcd alone and with Raft alone are run by the test above and by `dev/examples`.
+    private static long closings(Member member) throws IOException {
+        return member.log().lines().filter("closed"::equals).count();
+    }
+
+    /// The projects with etcd alone and with Raft alone are run by the test above and by
+    /// `dev/examples`.
     @ParameterizedTest
     @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd", "raft"})
     void eachBackendWorksAloneAndWithAllOthers(String backend) throws Exception {
         Cluster cluster = on(backend).members(1).build();
-        for (String project : Files.exists(PROJECTS.resolve(backend)) && !backend.equals("etcd") ? List.of(backend, "all") : List.of("all")) {
+        for (String project :
+                Files.exists(PROJECTS.resolve(backend)) && !backend.equals("etcd")
+                        ? List.of(backend, "all")
+                        : List.of("all")) {
             Member member = leads(cluster, application(project, EmbeddedMember.class.getName()));
             close(member);
             member.killHost();
-            
         }
     }
 
@@ -109,7 +134,10 @@ private static long closings(Member member) throws IOException { return member.l
     @Tag("full")
     @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd", "raft"})
     void eachBackendWorksWithSpringBootsVersions(String backend) throws Exception {
-        Member member = leads(on(backend).members(1).build(), application("spring-boot", "example.DatabaseApplication"));
+        Member member =
+                leads(
+                        on(backend).members(1).build(),
+                        application("spring-boot", "example.DatabaseApplication"));
 
         member.stop();
 
@@ -120,7 +148,8 @@ private static long closings(Member member) throws IOException { return member.l
         Member member = cluster.members().getFirst();
         member.start(application);
         cluster.awaitPrimary();
-        assertThat(member.log()).doesNotContain("without fencing", "NoClassDefFoundError", "NoSuchMethodError");
+        assertThat(member.log())
+                .doesNotContain("without fencing", "NoClassDefFoundError", "NoSuchMethodError");
         return member;
     }
 
@@ -129,13 +158,42 @@ private static long closings(Member member) throws IOException { return member.l
         Path own = Files.createDirectory(folder.resolve("dcs"));
         return switch (backend) {
             case "etcd" -> builder.dcs(Dcs.etcd(clusters.etcd(own).port()));
-            case "consul" -> builder.dcs(Dcs.external("consul: {host: '127.0.0.1:%d'}".formatted(clusters.closing(ConsulServer.single(own, "", false)).start().serving().port())));
-            case "zookeeper" -> builder.dcs(Dcs.external("zookeeper: {hosts: ['127.0.0.1:%d']}".formatted(clusters.closing(ZooKeeperServer.single(own)).start().serving().port())));
+            case "consul" ->
+                    builder.dcs(
+                            Dcs.external(
+                                    "consul: {host: '127.0.0.1:%d'}"
+                                            .formatted(
+                                                    clusters.closing(
+                                                                    ConsulServer.single(
+                                                                            own, "", false))
+                                                            .start()
+                                                            .serving()
+                                                            .port())));
+            case "zookeeper" ->
+                    builder.dcs(
+                            Dcs.external(
+                                    "zookeeper: {hosts: ['127.0.0.1:%d']}"
+                                            .formatted(
+                                                    clusters.closing(ZooKeeperServer.single(own))
+                                                            .start()
+                                                            .serving()
+                                                            .port())));
             case "kubernetes" -> {
                 KubernetesServer server = clusters.closing(KubernetesServer.in(own)).start();
-                server.namespace("prod", KubernetesServer.role(Files.readString(Path.of("src/main/dist/kubernetes/base/tamada.yaml"))));
-                server.pod("prod", "pg1", "{application: tamada, cluster-name: %s}".formatted(Cluster.SCOPE), "10.1.0.1");
-                yield builder.dcs(Dcs.external("kubernetes: {namespace: prod, labels: {application: tamada}, context: test}")).environment("KUBECONFIG", server.kubeconfig("prod").toString());
+                server.namespace(
+                        "prod",
+                        KubernetesServer.role(
+                                Files.readString(
+                                        Path.of("src/main/dist/kubernetes/base/tamada.yaml"))));
+                server.pod(
+                        "prod",
+                        "pg1",
+                        "{application: tamada, cluster-name: %s}".formatted(Cluster.SCOPE),
+                        "10.1.0.1");
+                yield builder.dcs(
+                                Dcs.external(
+                                        "kubernetes: {namespace: prod, labels: {application: tamada}, context: test}"))
+                        .environment("KUBECONFIG", server.kubeconfig("prod").toString());
             }
             default -> builder;
         };

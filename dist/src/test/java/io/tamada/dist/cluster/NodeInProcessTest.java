@@ -34,20 +34,32 @@ class NodeInProcessTest {
 
     @Test
     void nodesDetachHandOverAndLeaveNothingBehind() throws Exception {
-        Cluster cluster = clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
+        Cluster cluster =
+                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
         Member one = cluster.members().getFirst();
         Member two = cluster.members().getLast();
         Set<String> properties = System.getProperties().stringPropertyNames();
         List<HaEvent> events = new CopyOnWriteArrayList<>();
 
         TamadaNode first = clusters.closing(TamadaNode.fromConfig(one.configuration()).start());
-        Eventually.await("a fenced primary", Cluster.TIMEOUT, () -> first.status().primary() && first.status().fenced());
-        TamadaNode second = clusters.closing(TamadaNode.fromConfig(two.settings().root()).listener(events::add).start());
-        Eventually.await("the standby streams", Cluster.TIMEOUT, () -> two.query("SELECT status FROM pg_stat_wal_receiver").equals("streaming"));
-        assertThatThrownBy(() -> TamadaNode.fromConfig(one.configuration()).start()).isInstanceOf(NodeException.class).hasMessageContaining("in use");
+        Eventually.await(
+                "a fenced primary",
+                Cluster.TIMEOUT,
+                () -> first.status().primary() && first.status().fenced());
+        TamadaNode second =
+                clusters.closing(
+                        TamadaNode.fromConfig(two.settings().root()).listener(events::add).start());
+        Eventually.await(
+                "the standby streams",
+                Cluster.TIMEOUT,
+                () -> two.query("SELECT status FROM pg_stat_wal_receiver").equals("streaming"));
+        assertThatThrownBy(() -> TamadaNode.fromConfig(one.configuration()).start())
+                .isInstanceOf(NodeException.class)
+                .hasMessageContaining("in use");
 
         two.edit("{lease_guard: perhaps, postgresql: {listen: null, data_dir: null}}");
-        assertThatThrownBy(() -> second.reload(two.settings().root())).hasMessageContaining("postgresql");
+        assertThatThrownBy(() -> second.reload(two.settings().root()))
+                .hasMessageContaining("postgresql");
         String started = one.startTime();
         first.detach();
         TamadaNode again = clusters.closing(TamadaNode.fromConfig(one.configuration()).start());
@@ -57,22 +69,37 @@ class NodeInProcessTest {
         again.close();
         assertThat(one.postmaster()).isEmpty();
         assertThat(again.awaitTermination()).isZero();
-        Eventually.await("the handover", () -> second.status().primary() && events.stream().anyMatch(HaEvent.LeaseAcquired.class::isInstance));
+        Eventually.await(
+                "the handover",
+                () ->
+                        second.status().primary()
+                                && events.stream()
+                                        .anyMatch(HaEvent.LeaseAcquired.class::isInstance));
         second.close();
 
-        Eventually.await("no thread of a node is left", () -> {
-            assertThat(threadsInOurCode()).isEmpty();
-            return ProcessHandle.current().children().noneMatch(child -> child.info().command().orElse("").contains("lease-guard"));
-        });
-        assertThat(System.getProperties().stringPropertyNames()).filteredOn(name -> !name.equals("user.timezone")).isSubsetOf(properties);
+        Eventually.await(
+                "no thread of a node is left",
+                () -> {
+                    assertThat(threadsInOurCode()).isEmpty();
+                    return ProcessHandle.current()
+                            .children()
+                            .noneMatch(child ->
+                                    child.info().command().orElse("").contains("lease-guard"));
+                });
+        assertThat(System.getProperties().stringPropertyNames())
+                .filteredOn(name -> !name.equals("user.timezone"))
+                .isSubsetOf(properties);
     }
 
     /// Virtual threads too.
     private List<String> threadsInOurCode() throws IOException {
         Path dump = folder.resolve("threads");
         Files.deleteIfExists(dump);
-        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
         Pattern ours = Pattern.compile("io[.]tamada[.](ha|node|pg|rest|dcs)[.]|NioIoHandler");
-        return Stream.of(Files.readString(dump).split("\n\n", -1)).filter(thread -> ours.matcher(thread).find()).toList();
+        return Stream.of(Files.readString(dump).split("\n\n", -1))
+                .filter(thread -> ours.matcher(thread).find())
+                .toList();
     }
 }

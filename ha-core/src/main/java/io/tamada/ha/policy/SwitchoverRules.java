@@ -11,6 +11,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,16 @@ final class SwitchoverRules {
                         : clear(d, key, "its time " + at.text() + " is over or can't be read");
             }
         }
-        String wrong = wrong(d, request);
+        // A stop that was given up for good has left the server running.
+        String wrong =
+                d.seen.task()
+                                        instanceof
+                                        TaskView.Ended(
+                                                PostgresTask.Stop _,
+                                                TaskResult.Failed(String problem, boolean retry))
+                                && !retry
+                        ? problem
+                        : wrong(d, request);
         if (wrong != null) {
             return clear(d, key, wrong);
         }

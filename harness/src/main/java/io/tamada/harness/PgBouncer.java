@@ -1,0 +1,125 @@
+package io.tamada.harness;
+
+import io.tamada.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A real PgBouncer in transaction pooling beside a member, which is configured to manage it.
+public final class PgBouncer implements AutoCloseable {
+
+    private static final Pattern FAILED = Pattern.compile("number of failed transactions: (\\d+)");
+
+    private final int port = FreePorts.next();
+    private final Member member;
+    private final Process process;
+
+    /// To be called before the member starts.
+    ///
+    /// @param options more of the member's `pgbouncer` section, such as `pause_timeout: 3`
+    public PgBouncer(Path program, Member member, String options) throws IOException {
+        this.member = member;
+        Path folder = member.folder();
+        Path databases = Files.writeString(folder.resolve("databases.ini"), "");
+        Path users =
+                PrivateFiles.write(
+                        folder.resolve("userlist.txt"),
+                        Stream.of(Account.APPLICATION, Account.OPERATOR)
+                                .map(account ->
+                                        "\"%s\" \"%s\"\n"
+                                                .formatted(account.user(), account.password()))
+                                .collect(Collectors.joining()));
+        Path file =
+                Files.writeString(
+                        folder.resolve("pgbouncer.ini"),
+                        """
+                        [databases]
+                        %%include %s
+                        [pgbouncer]
+                        listen_addr = 127.0.0.1
+                        listen_port = %d
+                        unix_socket_dir =
+                        auth_type = scram-sha-256
+                        auth_file = %s
+                        admin_users = %s
+                        pool_mode = transaction
+                        server_login_retry = 1
+                        ignore_startup_parameters = extra_float_digits
+                        """
+                                .formatted(databases, port, users, Account.OPERATOR.user()));
+        member.edit(
+                "pgbouncer: {instances: ['127.0.0.1:%d'], include_file: '%s', authentication: {username: %s, password: %s}, %s}"
+                        .formatted(
+                                port,
+                                databases,
+                                Account.OPERATOR.user(),
+                                Account.OPERATOR.password(),
+                                options));
+        process =
+                new ProcessBuilder(program.toString(), file.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(folder.resolve("pgbouncer.log").toFile())
+                        .start();
+    }
+
+    /// One of PostgreSQL's client programs, set up to connect through this pooler.
+    public ProcessBuilder client(Account account, String database, String... command) {
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .directory(member.folder().toFile());
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "PGHOST",
+                                "127.0.0.1",
+                                "PGPORT",
+                                Integer.toString(port),
+                                "PGDATABASE",
+                                database,
+                                "PGUSER",
+                                account.user(),
+                                "PGPASSWORD",
+                                account.password()));
+        return builder;
+    }
+
+    /// A connection of the application.
+    public Connection connect() throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:"
+                        + port
+                        + "/postgres?prepareThreshold=0&socketTimeout=90",
+                Account.APPLICATION.user(),
+                Account.APPLICATION.password());
+    }
+
+    /// The failed transactions and aborted clients in pgbench's output.
+    public static long errors(String pgbenchOutput) {
+        return FAILED.matcher(pgbenchOutput)
+                        .results()
+                        .mapToLong(found -> Long.parseLong(found.group(1)))
+                        .sum()
+                + pgbenchOutput
+                        .lines()
+                        .filter(line ->
+                                line.contains("error:") && !line.contains("Run was aborted"))
+                        .count();
+    }
+
+    public ProcessHandle process() {
+        return process.toHandle();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+    }
+}

@@ -1,0 +1,98 @@
+package io.tamada.node.pooler;
+
+import io.tamada.configuration.HostPort;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Values;
+import io.tamada.pg.Secret;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The section `pgbouncer`.
+///
+/// @param includeFile null when the instances find the primary by other means
+/// @param databases names with their further options
+/// @param force whether transactions that outlast `pauseTimeout` are aborted
+public record PoolerSettings(
+        List<HostPort> instances,
+        String user,
+        Secret password,
+        @Nullable Path includeFile,
+        Map<String, String> databases,
+        Duration pauseTimeout,
+        boolean force,
+        Duration resumeTimeout) {
+
+    private static final int DEFAULT_PORT = 6432;
+
+    /// Null for an empty section.
+    ///
+    /// @throws IllegalArgumentException naming the setting that is wrong
+    public static @Nullable PoolerSettings of(ConfigDocument section) {
+        if (section.root().isEmpty()) {
+            return null;
+        }
+        Object given = Objects.requireNonNullElse(section.at("instances"), List.of());
+        List<HostPort> instances =
+                (given instanceof List<?> list
+                                ? list.stream().map(String::valueOf)
+                                : Stream.of(given.toString().split(",", -1)))
+                        .map(PoolerSettings::address)
+                        .toList();
+        Map<String, String> databases = new TreeMap<>();
+        section.section("databases")
+                .root()
+                .forEach((name, options) -> databases.put(name, Objects.toString(options, "")));
+        databases.forEach((name, options) -> {
+            if (!name.matches("\\*|[\\w.-]+") || options.contains("\n")) {
+                throw new IllegalArgumentException(
+                        "pgbouncer.databases: '"
+                                + name
+                                + "' must be * or letters, digits and _.- with options on one line");
+            }
+        });
+        Object file = section.at("include_file");
+        return new PoolerSettings(
+                instances,
+                Objects.toString(section.at("authentication", "username"), "pgbouncer"),
+                Secret.of(Objects.toString(section.at("authentication", "password"), "")),
+                file == null ? null : Path.of(file.toString()).toAbsolutePath(),
+                databases.isEmpty() ? Map.of("*", "") : databases,
+                Duration.ofSeconds(Values.seconds(section.at("pause_timeout")).orElse(10)),
+                "force".equalsIgnoreCase(String.valueOf(section.at("on_pause_timeout"))),
+                Duration.ofSeconds(Values.seconds(section.at("resume_timeout")).orElse(60)));
+    }
+
+    private static HostPort address(String text) {
+        return HostPort.parse(text.strip(), DEFAULT_PORT)
+                .filter(address -> address.hosts().size() == 1)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "pgbouncer.instances: '" + text + "' is not host:port"));
+    }
+
+    /// The longest that an instance stays paused.
+    Duration longestPause() {
+        return pauseTimeout.plus(resumeTimeout);
+    }
+
+    /// The lines of `[databases]` for a primary.
+    String databaseLines(String host, int port) {
+        return databases.entrySet().stream()
+                .map(database ->
+                        "%s = host=%s port=%d %s"
+                                        .formatted(
+                                                database.getKey(), host, port, database.getValue())
+                                        .strip()
+                                + "\n")
+                .collect(
+                        Collectors.joining(
+                                "", "; Written by Tamada whenever the primary changes.\n", ""));
+    }
+}
