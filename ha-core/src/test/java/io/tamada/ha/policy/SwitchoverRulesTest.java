@@ -605,4 +605,13 @@ class SwitchoverRulesTest {
                 .doesNotContainKey(MemberName.of("a"));
         assertThat(standby(1, 1000, Upstream.none(), null).isStreaming()).isFalse();
     }
+
+    @Test
+    void a_stop_that_was_abandoned_clears_the_request() {
+        leader().switchover("a", null)
+                .ended(HAND_OVER, new TaskResult.Failed("abandoned", false))
+                .turn()
+                .goes(Rule.CLEAR_REQUEST)
+                .never(Rule.HAND_OVER);
+    }
 }
