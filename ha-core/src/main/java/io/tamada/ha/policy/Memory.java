@@ -80,6 +80,8 @@ import org.jspecify.annotations.Nullable;
 /// @param walMovedNanos when this standby last received WAL; null for never
 /// @param unsettledSinceNanos since when this standby has not been streaming the leader's timeline;
 ///   null while it does
+/// @param abandonedStop why a stop was given up with the server running, until the request for it
+///   is cleared; null otherwise
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -127,7 +129,8 @@ public record Memory(
         long graceUntilNanos,
         boolean isStandbyLeader,
         @Nullable Long walMovedNanos,
-        @Nullable Long unsettledSinceNanos) {
+        @Nullable Long unsettledSinceNanos,
+        @Nullable String abandonedStop) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -208,6 +211,7 @@ public record Memory(
         d.isStandbyLeader = isStandbyLeader;
         d.walMovedNanos = walMovedNanos;
         d.unsettledSinceNanos = unsettledSinceNanos;
+        d.abandonedStop = abandonedStop;
         return d;
     }
 
@@ -276,6 +280,8 @@ public record Memory(
 
         @Nullable Long unsettledSinceNanos;
 
+        @Nullable String abandonedStop;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -324,7 +330,8 @@ public record Memory(
                     graceUntilNanos,
                     isStandbyLeader,
                     walMovedNanos,
-                    unsettledSinceNanos);
+                    unsettledSinceNanos,
+                    abandonedStop);
         }
     }
 }

@@ -187,9 +187,13 @@ final class Recollection {
                 m.recovering = !ok;
                 m.syncDutyReleasedAtNanos = null;
             }
-            case PostgresTask.Stop _,
-                    PostgresTask.DiscardBootstrap _,
-                    PostgresTask.CopyLogicalSlots _ -> {
+            case PostgresTask.Stop _ ->
+                    m.abandonedStop =
+                            result instanceof TaskResult.Failed(String problem, boolean retry)
+                                            && !retry
+                                    ? problem
+                                    : null;
+            case PostgresTask.DiscardBootstrap _, PostgresTask.CopyLogicalSlots _ -> {
                 // What they change shows in the look at PostgreSQL.
             }
         }

@@ -11,7 +11,6 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +22,9 @@ final class SwitchoverRules {
     /// @return null when there is nothing to do now
     @Nullable Decision decide(Deliberation d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
+        if (key == null) {
+            d.memory.abandonedStop = null;
+        }
         if (key == null
                 || key.revision().equals(d.memory.wonRequest)
                 || !d.notYet(Rule.CLEAR_REQUEST)) {
@@ -40,16 +42,8 @@ final class SwitchoverRules {
                         : clear(d, key, "its time " + at.text() + " is over or can't be read");
             }
         }
-        // A stop that was given up for good has left the server running.
-        String wrong =
-                d.seen.task()
-                                        instanceof
-                                        TaskView.Ended(
-                                                PostgresTask.Stop _,
-                                                TaskResult.Failed(String problem, boolean retry))
-                                && !retry
-                        ? problem
-                        : wrong(d, request);
+        String wrong = d.memory.abandonedStop != null ? d.memory.abandonedStop : wrong(d, request);
+        d.memory.abandonedStop = null;
         if (wrong != null) {
             return clear(d, key, wrong);
         }

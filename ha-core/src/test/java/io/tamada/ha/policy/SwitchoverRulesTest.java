@@ -611,7 +611,6 @@ class SwitchoverRulesTest {
         leader().switchover("a", null)
                 .ended(HAND_OVER, new TaskResult.Failed("abandoned", false))
                 .turn()
-                .goes(Rule.CLEAR_REQUEST)
-                .never(Rule.HAND_OVER);
+                .goes(Rule.CLEAR_REQUEST, Rule.LEADS);
     }
 }
