@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param environment the process's variables
 /// @param home the operator's home folder
 /// @param providers the stores, whose sections may be given by variables
-record ConfigSource(Map<String, String> environment, Path home, DcsProviders providers) {
+public record ConfigSource(Map<String, String> environment, Path home, DcsProviders providers) {
 
     /// @param option the value of `--config-file`; null when it was not given
     /// @throws CtlError for a file that can't be read or understood
@@ -58,7 +58,7 @@ record ConfigSource(Map<String, String> environment, Path home, DcsProviders pro
                 .orElse(null);
     }
 
-    static String text(Path file) {
+    public static String text(Path file) {
         try {
             return Files.readString(file);
         } catch (MalformedInputException e) {

@@ -8,6 +8,12 @@ import io.tamada.client.internal.DcsUrl;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.MemberApi;
+import io.tamada.ctl.output.MemberTable;
+import io.tamada.ctl.output.Moments;
+import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ctl.terminal.Console;
+import io.tamada.ctl.terminal.ConsoleProgress;
+import io.tamada.ctl.terminal.Dialogue;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
@@ -17,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a command works with: the machine, the options before its name, and what follows from both,
 /// made when first asked for.
-final class Ctl implements AutoCloseable {
+public final class Ctl implements AutoCloseable {
 
     /// Where files that Patroni's tool wrote long ago have the store.
     private static final String OLD_STORE_URL = "dcs_api";
@@ -34,23 +40,23 @@ final class Ctl implements AutoCloseable {
         this.options = options;
     }
 
-    World world() {
+    public World world() {
         return world;
     }
 
-    GlobalOptions options() {
+    public GlobalOptions options() {
         return options;
     }
 
-    Console console() {
+    public Console console() {
         return world.console();
     }
 
-    Dialogue dialogue() {
+    public Dialogue dialogue() {
         return new Dialogue(world.console());
     }
 
-    ClientSettings settings() {
+    public ClientSettings settings() {
         if (settings == null) {
             ConfigDocument document =
                     new ConfigSource(world.environment(), world.home(), providers())
@@ -71,7 +77,7 @@ final class Ctl implements AutoCloseable {
     }
 
     /// The configuration with the store of this URL in place of all others.
-    ConfigDocument withStore(ConfigDocument document, String url) {
+    public ConfigDocument withStore(ConfigDocument document, String url) {
         return store(url).applyTo(document, providers().sections());
     }
 
@@ -86,7 +92,7 @@ final class Ctl implements AutoCloseable {
         return providers;
     }
 
-    MemberApi api() {
+    public MemberApi api() {
         if (api == null) {
             api =
                     new HttpMemberApi(
@@ -111,7 +117,7 @@ final class Ctl implements AutoCloseable {
     }
 
     /// Opens a cluster; it is closed with this.
-    ClusterDcs open(@Nullable String name, @Nullable Integer group) {
+    public ClusterDcs open(@Nullable String name, @Nullable Integer group) {
         ClusterDcs cluster =
                 new ClusterDcs(clusterName(name), group, settings(), providers(), world.time());
         opened.add(cluster);
@@ -119,12 +125,12 @@ final class Ctl implements AutoCloseable {
     }
 
     /// For operations on this cluster.
-    ClusterAccess access(ClusterDcs cluster) {
+    public ClusterAccess access(ClusterDcs cluster) {
         return access(cluster, () -> "");
     }
 
     /// The same, with the time before each line of progress.
-    ClusterAccess timedAccess(ClusterDcs cluster) {
+    public ClusterAccess timedAccess(ClusterDcs cluster) {
         return access(cluster, () -> now() + " ");
     }
 
@@ -137,17 +143,17 @@ final class Ctl implements AutoCloseable {
                 new ConsoleProgress(console(), prefix));
     }
 
-    String now() {
+    public String now() {
         return Moments.precise(world.time().wall(), world.zone());
     }
 
     /// Opens the named Citus group, else the configured one.
-    ClusterDcs openGroup(@Nullable String name, @Nullable Integer group) {
+    public ClusterDcs openGroup(@Nullable String name, @Nullable Integer group) {
         return open(name, group == null ? settings().citusGroup() : group);
     }
 
     /// Shows the members of a cluster, as most dialogues begin with.
-    void showMembers(ClusterDcs cluster, List<GroupView> groups) {
+    public void showMembers(ClusterDcs cluster, List<GroupView> groups) {
         MemberTable table = MemberTable.of(cluster, groups, world.zone());
         console()
                 .print(
@@ -156,7 +162,7 @@ final class Ctl implements AutoCloseable {
         console().print(table.footer());
     }
 
-    int exitCode(Outcome outcome) {
+    public int exitCode(Outcome outcome) {
         // Scripts written for Patroni expect 0 whenever a request could be made.
         return !options.strictExit
                 ? 0

@@ -4,20 +4,20 @@ import io.tamada.client.ClientException;
 
 /// Ends a command: one line for the operator, which says what is wrong and what to try, and exit
 /// code 1.
-final class CtlError extends ClientException {
+public final class CtlError extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    CtlError(String message) {
+    public CtlError(String message) {
         super(message);
     }
 
     /// The input ended where an answer was asked for.
-    static final class Aborted extends RuntimeException {
+    public static final class Aborted extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
     /// Nobody reads the output any more, as after `| head`.
-    static final class Unread extends RuntimeException {
+    public static final class Unread extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 }

@@ -2,6 +2,10 @@ package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.internal.Pauses;
+import io.tamada.ctl.command.Commands;
+import io.tamada.ctl.terminal.Console;
+import io.tamada.ctl.terminal.ConsoleWriter;
+import io.tamada.ctl.terminal.TerminalConsole;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
 import java.nio.file.Path;

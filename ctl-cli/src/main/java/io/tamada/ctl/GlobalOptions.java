@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Options before the command's name.
-final class GlobalOptions {
+public final class GlobalOptions {
 
     @Option(
             names = {"-c", "--config-file"},
@@ -30,5 +30,5 @@ final class GlobalOptions {
             description =
                     "Exit with 3 when a member or the store refused, and with 4 when nobody knows what came of it."
                             + " Without it both exit with 0, as scripts made for Patroni expect.")
-    boolean strictExit;
+    public boolean strictExit;
 }

@@ -1,6 +1,7 @@
 package io.tamada.ctl;
 
 import io.tamada.client.internal.Pauses;
+import io.tamada.ctl.terminal.Console;
 import io.tamada.ha.time.TimeSource;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home the operator's home folder
 /// @param zone the operator's time zone
 /// @param stores where backends are looked for
-record World(
+public record World(
         Console console,
         Map<String, String> environment,
         Path home,
@@ -24,7 +25,7 @@ record World(
 
     /// The value of a variable; null also when it is empty, as files that set variables often leave
     /// them.
-    static @Nullable String variable(Map<String, String> environment, String name) {
+    public static @Nullable String variable(Map<String, String> environment, String name) {
         String value = environment.get(name);
         return value == null || value.isEmpty() ? null : value;
     }

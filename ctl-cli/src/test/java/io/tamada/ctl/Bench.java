@@ -24,12 +24,12 @@ import java.util.concurrent.Semaphore;
 
 /// A machine for the tool: a store in memory, members that answer as told, an operator who answers
 /// as told, and a clock that moves when the tool waits.
-final class Bench implements AutoCloseable {
+public final class Bench implements AutoCloseable {
 
     static final Instant NOW = Instant.parse("2026-11-23T18:00:00Z");
 
     final ManualTime time = new ManualTime();
-    final FakeMembers members = new FakeMembers();
+    public final FakeMembers members = new FakeMembers();
     final Map<String, String> environment = new HashMap<>();
     final Path home;
     private final String id = UUID.randomUUID().toString();
@@ -39,7 +39,7 @@ final class Bench implements AutoCloseable {
     private int pausesLeft = 50;
     private Runnable whileWaiting = () -> {};
 
-    Bench(Path home) {
+    public Bench(Path home) {
         this(home, StoreNetwork.PERFECT);
     }
 
@@ -68,7 +68,7 @@ final class Bench implements AutoCloseable {
     }
 
     /// Writes a key of the cluster `batman`; `API` in the value stands for the members' address.
-    Bench key(String key, String value) {
+    public Bench key(String key, String value) {
         return keyAt("/service/batman", key, value);
     }
 
@@ -102,7 +102,7 @@ final class Bench implements AutoCloseable {
     }
 
     /// A leader `pg0` and a replica `pg1` that streams.
-    Bench pair() {
+    public Bench pair() {
         key("initialize", "7711428675501749787");
         key(
                 "config",
@@ -128,10 +128,10 @@ final class Bench implements AutoCloseable {
     }
 
     /// @param code the exit code
-    record Ran(int code, String out, String err) {}
+    public record Ran(int code, String out, String err) {}
 
     /// Runs the tool with these arguments.
-    Ran run(String arguments, String... answers) {
+    public Ran run(String arguments, String... answers) {
         return run(List.of(arguments.split(" ")), answers);
     }
 

@@ -2,6 +2,8 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ctl.command.StoreServersCommand;
+import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.client.internal.DcsUrl;
+import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;

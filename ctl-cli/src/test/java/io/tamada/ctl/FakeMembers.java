@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// The REST APIs of some members, on one port: the first part of a path is the member's name, and
 /// requests without one are for whoever the address names.
-final class FakeMembers implements AutoCloseable {
+public final class FakeMembers implements AutoCloseable {
 
     /// Status and body.
     record Answer(int status, String body) {}
@@ -53,7 +53,7 @@ final class FakeMembers implements AutoCloseable {
     }
 
     /// All requests so far: method, path, body, and who asked.
-    synchronized List<String> requests() {
+    public synchronized List<String> requests() {
         return List.copyOf(requests);
     }
 

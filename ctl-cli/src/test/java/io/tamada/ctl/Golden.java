@@ -9,13 +9,13 @@ import java.nio.file.Path;
 
 /// Expected outputs as files. `-Dgolden.rewrite` writes them anew; the difference is then to be
 /// read.
-final class Golden {
+public final class Golden {
 
     private static final Path FOLDER = Path.of("src/test/resources/golden");
 
     private Golden() {}
 
-    static void check(String name, String actual) {
+    public static void check(String name, String actual) {
         Path file = FOLDER.resolve(name + ".txt");
         try {
             if (System.getProperty("golden.rewrite") != null) {

@@ -2,6 +2,8 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ctl.terminal.Console;
+import io.tamada.ctl.terminal.TerminalConsole;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.tamada.ctl;
 
+import io.tamada.ctl.terminal.Console;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -40,8 +40,8 @@ public enum ControlledParameter {
 
     private static final Set<String> NAMES = names(values());
 
-    final String parameter;
-    final String fallback;
+    public final String parameter;
+    public final String fallback;
     private final Kind kind;
     private final long min;
 
@@ -52,7 +52,7 @@ public enum ControlledParameter {
         this.min = min;
     }
 
-    static Set<String> names() {
+    public static Set<String> names() {
         return NAMES;
     }
 
@@ -63,7 +63,7 @@ public enum ControlledParameter {
     }
 
     /// What a controlled parameter is without a usable value; null for every other name.
-    static @Nullable String fallback(String name) {
+    public static @Nullable String fallback(String name) {
         return Arrays.stream(values())
                 .filter(p -> !p.isFixed() && p.parameter.equalsIgnoreCase(name))
                 .map(p -> p.fallback)
@@ -71,7 +71,7 @@ public enum ControlledParameter {
                 .orElse(null);
     }
 
-    boolean onCommandLine() {
+    public boolean onCommandLine() {
         return this != WAL_KEEP_SEGMENTS && this != WAL_KEEP_SIZE;
     }
 
@@ -101,7 +101,7 @@ public enum ControlledParameter {
 
     /// What a standby must not have less of than its primary had, by the name that `pg_controldata`
     /// gives it.
-    static final Map<String, ControlledParameter> IN_CONTROL_FILE =
+    public static final Map<String, ControlledParameter> IN_CONTROL_FILE =
             Map.of(
                     "max_connections setting", MAX_CONNECTIONS,
                     "max_worker_processes setting", MAX_WORKER_PROCESSES,

@@ -42,21 +42,6 @@ public record Credentials(
         return new Credentials(username, password, null, Map.of());
     }
 
-    static Credentials of(SettingsTree section) {
-        Map<String, String> tls = new LinkedHashMap<>();
-        for (String key : TLS_KEYS) {
-            String value = section.text(key);
-            if (value != null) {
-                tls.put(key, value);
-            }
-        }
-        return new Credentials(
-                section.text("username"),
-                Secret.ofNullable(section.text("password")),
-                Secret.ofNullable(section.text("sslpassword")),
-                tls);
-    }
-
     /// The name to log in with.
     public String usernameOrSystemUser() {
         return username != null ? username : System.getProperty("user.name", "postgres");

@@ -19,7 +19,30 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.bootstrap.TemporaryLogin;
+import io.tamada.pg.config.Configuration;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.health.HealthWatch;
+import io.tamada.pg.health.MissingWalDetector;
+import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.server.Callbacks;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PromotionCheckpoint;
+import io.tamada.pg.server.ServerLog;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.server.Tasks;
+import io.tamada.pg.slot.ReplicationSlots;
+import io.tamada.pg.slot.SlotProof;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataLocation;
+import io.tamada.pg.storage.StorageProbe;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -43,15 +66,15 @@ public final class PostgresManager implements PostgresControl {
     private static final System.Logger LOG = System.getLogger(PostgresManager.class.getName());
     private static final Duration FENCE_PATIENCE = Duration.ofMillis(400);
 
-    private final Function<ClusterSettings, @Nullable PostgresSettings> effective;
+    private final Function<ClusterSettings, @Nullable ServerSettings> effective;
     private final CommandRunner runner = new CommandRunner();
-    private final ServerMemory memory = new ServerMemory();
+    private final ServerRuntimeState memory = new ServerRuntimeState();
     private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
     private final Callbacks callbacks = new Callbacks(runner);
     private final StorageProbe storage;
-    private final WalSupply supply;
-    private final ServerLook look;
+    private final MissingWalDetector supply;
+    private final ServerStateProbe look;
     private final HealthWatch health;
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
@@ -60,14 +83,14 @@ public final class PostgresManager implements PostgresControl {
     private final DivergenceCheck divergence;
     private final Tasks tasks;
     private final Set<String> firstLocation;
-    private volatile Site site;
-    private volatile PostgresSettings local;
+    private volatile PostgresInstance site;
+    private volatile ServerSettings local;
     private volatile DataFacts dataFacts = DataFacts.NONE;
 
     /// With local settings, which are laid over the `postgresql` section of the dynamic
     /// configuration as in a configuration file.
     public PostgresManager(PostgresSettings settings, TimeSource time) {
-        this(settings, Optional.empty(), time);
+        this(settings.server(), Optional.empty(), time);
     }
 
     /// @param effective gives the settings to use under a dynamic configuration, asked by each
@@ -76,21 +99,25 @@ public final class PostgresManager implements PostgresControl {
             PostgresSettings settings,
             TimeSource time,
             Function<ClusterSettings, @Nullable PostgresSettings> effective) {
-        this(settings, Optional.of(effective), time);
+        this(settings.server(), Optional.of(cluster -> serverOf(effective.apply(cluster))), time);
+    }
+
+    private static @Nullable ServerSettings serverOf(@Nullable PostgresSettings settings) {
+        return settings == null ? null : settings.server();
     }
 
     private PostgresManager(
-            PostgresSettings settings,
-            Optional<Function<ClusterSettings, @Nullable PostgresSettings>> effective,
+            ServerSettings settings,
+            Optional<Function<ClusterSettings, @Nullable ServerSettings>> effective,
             TimeSource time) {
         this.effective = effective.orElse(this::overDynamic);
         local = settings;
         firstLocation = DataLocation.of(settings.dataDir);
-        site = new Site(settings, runner, session);
+        site = new PostgresInstance(settings, runner, session);
         storage =
                 new StorageProbe(time, memory, () -> site.data, changes::tell, this::careForFiles);
-        supply = new WalSupply(time, changes);
-        look = new ServerLook(time, memory, changes, supply, slotProof);
+        supply = new MissingWalDetector(time, changes);
+        look = new ServerStateProbe(time, memory, changes, supply, slotProof);
         health = new HealthWatch(time, memory, supply, changes, () -> site);
         checkpoint = new PromotionCheckpoint(time, changes);
         configuration = new Configuration(time, memory, callbacks);
@@ -99,7 +126,7 @@ public final class PostgresManager implements PostgresControl {
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
     }
 
-    private @Nullable PostgresSettings overDynamic(ClusterSettings cluster) {
+    private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
         try {
             return local.over(cluster.document().section("postgresql"));
         } catch (IllegalArgumentException e) {
@@ -112,14 +139,14 @@ public final class PostgresManager implements PostgresControl {
     }
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
-        Site now = site;
+        PostgresInstance now = site;
         Sql.Target target = now.local().replicating(kind);
         return memory.bootstrapping ? TemporaryLogin.open(now, target) : Sql.open(target);
     }
 
     /// Now and then, on a thread of its own.
     private void careForFiles() {
-        Site now = site;
+        PostgresInstance now = site;
         ServerLog.bound(now.serverLog());
         try {
             configuration.lookAgain(now);
@@ -141,11 +168,11 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @throws IllegalArgumentException when the data directory is another one
     public void settings(PostgresSettings settings) {
-        use(settings);
-        local = settings;
+        use(settings.server());
+        local = settings.server();
     }
 
-    private void use(PostgresSettings settings) {
+    private void use(ServerSettings settings) {
         if (!settings.dataDir.equals(site.settings.dataDir)) {
             throw new IllegalArgumentException(
                     "postgresql.data_dir: can't change from "
@@ -154,7 +181,7 @@ public final class PostgresManager implements PostgresControl {
                             + settings.dataDir
                             + " while the agent runs");
         }
-        site = new Site(settings, runner, session);
+        site = new PostgresInstance(settings, runner, session);
     }
 
     /// Lets the running server read its files with the next [PostgresOrder.Configure], even when
@@ -166,7 +193,7 @@ public final class PostgresManager implements PostgresControl {
     /// Null when a server can be run here, else a sentence that says what to do: missing programs,
     /// another version's data, the wrong user, a directory that can't be written.
     public @Nullable String problem() throws InterruptedException {
-        Site now = site;
+        PostgresInstance now = site;
         String obstacle = now.obstacle();
         if (obstacle == null) {
             obstacle = now.unwritable();
@@ -184,7 +211,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
-        Site now = site;
+        PostgresInstance now = site;
         LocalPostgres seen = look.look(now, by);
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
@@ -206,19 +233,19 @@ public final class PostgresManager implements PostgresControl {
 
     /// With the identifiers from the start, which the member key may still have: directories come
     /// and go while data is created.
-    private Set<String> location(Site now) {
+    private Set<String> location(PostgresInstance now) {
         Set<String> all = new HashSet<>(firstLocation);
         all.addAll(DataLocation.of(now.data.root()));
         return all;
     }
 
-    private static DataFacts.Interrupted interrupted(Site now) {
+    private static DataFacts.Interrupted interrupted(PostgresInstance now) {
         return switch (now.intents.kind()) {
             case NONE, CLONE, BOOTSTRAP -> DataFacts.Interrupted.NOTHING;
             case RECOVERY -> DataFacts.Interrupted.BOOTSTRAP;
             // The rewind of an agent that was killed may still finish.
             case REWIND ->
-                    LeftWork.on(now) == null
+                    OrphanedProcesses.on(now) == null
                             ? DataFacts.Interrupted.REWIND
                             : DataFacts.Interrupted.NOTHING;
         };
@@ -246,7 +273,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
-        ServerMemory.Notice notice = memory.shutdownNotice;
+        ServerRuntimeState.Notice notice = memory.shutdownNotice;
         return Stream.of(
                         listOf(memory.notArchived),
                         listOf(memory.rewindFailure),
@@ -265,17 +292,17 @@ public final class PostgresManager implements PostgresControl {
     /// Both kinds of agents leave a base configuration and a copy of the dynamic one behind.
     @Override
     public boolean wasNeverManaged() {
-        Site now = site;
+        PostgresInstance now = site;
         return now.data.hasData() && !now.files.areManaged();
     }
 
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
-        Site now = site;
+        PostgresInstance now = site;
         configuration.join(now);
         return switch (order) {
             case PostgresOrder.Configure(ClusterSettings cluster) -> {
-                PostgresSettings wanted = effective.apply(cluster);
+                ServerSettings wanted = effective.apply(cluster);
                 if (wanted != null) {
                     use(wanted);
                 }
@@ -305,7 +332,7 @@ public final class PostgresManager implements PostgresControl {
         };
     }
 
-    private static OrderResult resumeReplay(Site now) {
+    private static OrderResult resumeReplay(PostgresInstance now) {
         try {
             now.sql.execute("SELECT pg_wal_replay_resume()");
             return OrderResult.DONE;
@@ -316,7 +343,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
-        Site now = site;
+        PostgresInstance now = site;
         health.taskBegins(task);
         try {
             configuration.join(now);
@@ -340,7 +367,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public boolean fence(Deadline by) {
-        Site now = site;
+        PostgresInstance now = site;
         synchronized (memory.fences) {
             memory.fences.incrementAndGet();
         }

@@ -17,10 +17,6 @@ public final class Secret {
         return new Secret(value);
     }
 
-    static @Nullable Secret ofNullable(@Nullable String value) {
-        return value == null ? null : new Secret(value);
-    }
-
     /// The secret itself, for the one place that needs it.
     public String reveal() {
         return value;

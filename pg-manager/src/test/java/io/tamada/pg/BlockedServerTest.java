@@ -12,6 +12,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,7 +122,7 @@ class BlockedServerTest extends ServerFixture {
     @Test
     void aShutdownThatAFrozenSessionBlocksBecomesImmediate() throws SQLException {
         TestServer one = checked(Map.of("pg_ctl_timeout", 5));
-        try (Connection client = one.connect(one.settings().superuser)) {
+        try (Connection client = one.connect(one.settings().server().superuser)) {
             one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()")).signal(Signal.STOP);
 
             one.succeed(FAST);
@@ -162,7 +164,7 @@ class BlockedServerTest extends ServerFixture {
         one.bootstrap();
         one.sql("CREATE TABLE public.t (x int)");
         two.cloneAndStart(one);
-        try (Connection reader = two.connect(two.settings().superuser)) {
+        try (Connection reader = two.connect(two.settings().server().superuser)) {
             Sql.execute(reader, "BEGIN; SELECT FROM public.t");
             one.sql("DROP TABLE public.t");
             TestServer.awaitTrue(

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.pg.Callbacks.Event;
+import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.Callbacks;
+import io.tamada.pg.server.Callbacks.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +26,7 @@ class CallbacksTest {
 
     @TempDir private Path folder;
     private final Callbacks callbacks = new Callbacks(new CommandRunner());
-    private PostgresSettings settings;
+    private ServerSettings settings;
 
     /// Each command notes that it began; `on_start` and `on_reload` then hang in a child of theirs.
     @BeforeEach
@@ -38,7 +40,7 @@ class CallbacksTest {
                                         .formatted(folder, log()))
                         .toString();
         settings =
-                PostgresSettings.of(
+                ServerSettings.of(
                         "test",
                         MemberName.of("one"),
                         ConfigDocument.of(

@@ -8,6 +8,12 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
+import io.tamada.pg.config.ConfigFiles;
+import io.tamada.pg.config.Parameters;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +37,7 @@ class ConfigFilesTest {
 
     @TempDir Path folder;
 
-    private PostgresSettings settings(Map<String, ?> more) {
+    private ServerSettings settings(Map<String, ?> more) {
         Map<String, @Nullable Object> section = new LinkedHashMap<>();
         section.put("listen", "*:5434");
         section.put("connect_address", "10.0.0.1:5434");
@@ -51,12 +57,12 @@ class ConfigFilesTest {
                                 "sslrootcert",
                                 "/ca.pem")));
         section.putAll(more);
-        return PostgresSettings.of(
+        return ServerSettings.of(
                 "batman", MemberName.of("one"), ConfigDocument.of(section), ConfigDocument.EMPTY);
     }
 
     private static Parameters parameters(
-            PostgresSettings settings,
+            ServerSettings settings,
             PgVersion version,
             MemberRole role,
             @Nullable Map<String, String> control) {
@@ -74,7 +80,7 @@ class ConfigFilesTest {
 
     @Test
     void aPrimarysConfiguration() throws IOException {
-        PostgresSettings settings =
+        ServerSettings settings =
                 settings(
                         Map.of(
                                 "parameters",
@@ -109,7 +115,7 @@ class ConfigFilesTest {
 
     @Test
     void aStandbysConfiguration() throws IOException {
-        PostgresSettings settings =
+        ServerSettings settings =
                 settings(
                         Map.of(
                                 "recovery_conf",
@@ -139,7 +145,7 @@ class ConfigFilesTest {
 
     @Test
     void whatWeWouldAddGivesWayToTheUsersValue() throws IOException {
-        PostgresSettings settings =
+        ServerSettings settings =
                 settings(Map.of("parameters", Map.of("wal_retrieve_retry_interval", "3s")));
         ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
 
@@ -153,7 +159,7 @@ class ConfigFilesTest {
 
     @Test
     void beforeTwelveRecoveryHasAFileOfItsOwn() throws IOException {
-        PostgresSettings settings = settings(Map.of());
+        ServerSettings settings = settings(Map.of());
         PgVersion old = new PgVersion(110_020);
         ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
         RecoverySettings recovery =
@@ -176,7 +182,7 @@ class ConfigFilesTest {
         Files.writeString(
                 folder.resolve("postgresql.auto.conf"),
                 "work_mem = '5MB'\nprimary_conninfo = 'host=elsewhere'\n");
-        PostgresSettings settings = settings(Map.of());
+        ServerSettings settings = settings(Map.of());
         RecoverySettings recovery =
                 RecoverySettings.standby(
                         settings, ClusterSettings.DEFAULT, PG15, Upstream.none(), false);
@@ -196,7 +202,7 @@ class ConfigFilesTest {
         Path auto = Files.write(folder.resolve("postgresql.auto.conf"), utf8);
         Files.writeString(auto, "primary_conninfo = 'host=old'\n", StandardOpenOption.APPEND);
         Path base = Files.write(folder.resolve("postgresql.base.conf"), latin1);
-        PostgresSettings settings = settings(Map.of());
+        ServerSettings settings = settings(Map.of());
         ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
 
         files.writeRecoveryMarks(
@@ -233,7 +239,7 @@ class ConfigFilesTest {
 
     @Test
     void hbaIsWrittenOnlyWhenItIsOurs() throws IOException {
-        PostgresSettings settings = settings(Map.of("pg_hba", List.of("local all all trust")));
+        ServerSettings settings = settings(Map.of("pg_hba", List.of("local all all trust")));
         ConfigFiles files = new ConfigFiles(settings, new DataDirectory(folder));
         Parameters own = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
@@ -241,7 +247,7 @@ class ConfigFilesTest {
         assertThat(files.writeHba(settings.hba.base(), own)).isTrue();
         assertThat(folder.resolve("pg_hba.conf")).content().endsWith("local all all trust\n");
 
-        PostgresSettings elsewhere = settings(Map.of("parameters", Map.of("hba_file", "/etc/hba")));
+        ServerSettings elsewhere = settings(Map.of("parameters", Map.of("hba_file", "/etc/hba")));
         assertThat(
                         files.writeHba(
                                 List.of("x"),
@@ -252,7 +258,7 @@ class ConfigFilesTest {
     @Test
     void theServerReadsTheHbaThatIsWritten() throws IOException {
         Path etc = folder.resolve("etc");
-        PostgresSettings settings =
+        ServerSettings settings =
                 settings(
                         Map.of(
                                 "config_dir",

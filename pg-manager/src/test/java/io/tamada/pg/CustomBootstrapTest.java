@@ -124,7 +124,8 @@ class CustomBootstrapTest {
                 .isEqualTo(List.of("--from=old"));
         assertThat(made.sql("SELECT max(x) FROM public.t")).isEqualTo("1");
         assertThat(made.sql("SELECT count(*) FROM public.born")).isEqualTo("0");
-        assertThat(made.sql("SELECT current_user", made.settings().rewind)).isEqualTo("rewinder");
+        assertThat(made.sql("SELECT current_user", made.settings().server().rewind))
+                .isEqualTo("rewinder");
         assertThat(made.primary().server().timeline()).isNotNull();
         assertThat(made.primary().server().pendingRestart().reasons())
                 .doesNotContainKey("hot_standby");
@@ -245,6 +246,7 @@ class CustomBootstrapTest {
 
         made.succeed(new PostgresTask.FinishBootstrap());
 
-        assertThat(made.sql("SELECT current_user", made.settings().rewind)).isEqualTo("rewinder");
+        assertThat(made.sql("SELECT current_user", made.settings().server().rewind))
+                .isEqualTo("rewinder");
     }
 }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.pg.bootstrap.BackupLayout;
+import io.tamada.pg.bootstrap.DataReplacement;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.DataRemoval;
+import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +21,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is deleted or moved, and on whose authority. Each new [Site] is a restarted agent.
+/// What is deleted or moved, and on whose authority. Each new [PostgresInstance] is a restarted
+/// agent.
 class DataReplacementTest {
 
     @TempDir private Path folder;
 
-    private Site site() {
+    private PostgresInstance site() {
         Map<String, Object> section =
                 Map.of(
                         "data_dir", folder.resolve("volume/data").toString(),

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.server.BranchStart;
+import io.tamada.pg.storage.DataDirectory;
 import org.junit.jupiter.api.Test;
 
 final class DivergenceCheckTest {

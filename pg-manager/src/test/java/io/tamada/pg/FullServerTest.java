@@ -8,6 +8,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -72,7 +74,7 @@ class FullServerTest extends ServerFixture {
     /// Takes all connections that there are, from a new agent with the settings of now.
     private static List<Connection> allConnections(TestServer server) {
         server.restartAgent();
-        Site site = server.site();
+        PostgresInstance site = server.site();
         List<Connection> clients = new ArrayList<>();
         // The session of the agent before may still be ending.
         TestServer.awaitTrue(
@@ -85,7 +87,7 @@ class FullServerTest extends ServerFixture {
     }
 
     /// Takes all connections that there are.
-    private static void fill(List<Connection> clients, Site site) {
+    private static void fill(List<Connection> clients, PostgresInstance site) {
         try {
             while (true) {
                 clients.add(Sql.open(site.local()));

@@ -6,6 +6,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

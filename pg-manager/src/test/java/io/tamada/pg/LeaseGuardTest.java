@@ -267,6 +267,7 @@ class LeaseGuardTest {
     void withoutTheProgramOnlyARequiredGuardKeepsFromLeading() throws Exception {
         String home = System.getProperty("tamada.home");
         System.clearProperty("tamada.home");
+        System.setProperty("tamada.native.dir", folder.resolve("missing").toString());
         Path unused = folder.resolve("unused");
         try (LeaseGuard required =
                         LeaseGuard.start(LeaseGuard.Mode.REQUIRED, unused, "postgres", TIME);
@@ -276,7 +277,9 @@ class LeaseGuardTest {
             assertThat(required.activate(LONG, SHORT)).isFalse();
             assertThat(wanted.isHealthy()).isTrue();
             assertThat(wanted.activate(LONG, SHORT)).isTrue();
+            assertThat(wanted.isFencing()).isFalse();
         } finally {
+            System.clearProperty("tamada.native.dir");
             System.setProperty("tamada.home", home);
         }
     }

@@ -18,13 +18,13 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /// Leases of a store that grants everything.
-final class Leases {
+public final class Leases {
 
     private static final Duration TTL = Duration.ofMinutes(10);
 
     private Leases() {}
 
-    static HeldLease held() {
+    public static HeldLease held() {
         return acquired(keeper(TestServer.TIME));
     }
 

@@ -11,6 +11,8 @@ import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.storage.PgVersion;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +87,7 @@ class LeastAccessTest extends ServerFixture {
 
         assertThat(made.sql("SELECT current_user")).isEqualTo("super");
         assertThat(made.data().resolve("pg_hba.conf")).content().doesNotContain("trust");
-        assertThatThrownBy(() -> made.connect(old.settings().superuser))
+        assertThatThrownBy(() -> made.connect(old.settings().server().superuser))
                 .hasMessageContaining("password authentication failed");
     }
 
@@ -102,7 +104,7 @@ class LeastAccessTest extends ServerFixture {
 
         RecoverySettings merged =
                 RecoverySettings.standby(
-                        one.settings(),
+                        one.settings().server(),
                         ClusterSettings.DEFAULT,
                         PgVersion.parse("15"),
                         Upstream.none(),

@@ -12,6 +12,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.health.MissingWalDetector;
+import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -142,16 +144,17 @@ class MissingWalTest {
         String delayed =
                 "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'";
         TestServer.awaitTrue("the delay", () -> standby.sql(delayed).equals("1"));
-        Site site = standby.site();
-        WalSupply.Source source =
-                new WalSupply.Source(primary.upstream(), primary.settings().listen, false, end);
+        PostgresInstance site = standby.site();
+        MissingWalDetector.Source source =
+                new MissingWalDetector.Source(
+                        primary.upstream(), primary.settings().server().listen, false, end);
         String file = primary.sql("SELECT pg_walfile_name('" + end + "')");
 
-        assertThat(WalSupply.examine(site, source, file).gone()).isFalse();
+        assertThat(MissingWalDetector.examine(site, source, file).gone()).isFalse();
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
         TestServer.awaitTrue("the end of the delay", () -> standby.sql(delayed).equals("0"));
-        assertThat(WalSupply.examine(site, source, file).gone()).isTrue();
+        assertThat(MissingWalDetector.examine(site, source, file).gone()).isTrue();
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.config.ConfigFiles;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import java.io.IOException;

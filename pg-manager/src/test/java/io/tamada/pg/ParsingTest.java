@@ -9,6 +9,22 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.TaskProgress;
+import io.tamada.pg.bootstrap.BaseBackup;
+import io.tamada.pg.config.ParameterError;
+import io.tamada.pg.config.RunningParameters;
+import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.config.SettingsTree;
+import io.tamada.pg.config.ShellWords;
+import io.tamada.pg.health.MissingWalDetector;
+import io.tamada.pg.rewind.CrashRecovery;
+import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.server.ArchiveCommands;
+import io.tamada.pg.server.PostmasterFile;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.storage.WalRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +58,9 @@ class ParsingTest {
         "postgres: startup process   recovering 000000010000000000000005, false",
     })
     void titlesOfRecoveringServers(String title, boolean waits) {
-        assertThat(WalSupply.Progress.of(title))
-                .isEqualTo(new WalSupply.Progress(waits, "000000010000000000000005"));
-        assertThat(WalSupply.Progress.of("postgres: test: checkpointer")).isNull();
+        assertThat(MissingWalDetector.Progress.of(title))
+                .isEqualTo(new MissingWalDetector.Progress(waits, "000000010000000000000005"));
+        assertThat(MissingWalDetector.Progress.of("postgres: test: checkpointer")).isNull();
     }
 
     @Test
@@ -210,8 +226,8 @@ class ParsingTest {
 
     @Test
     void aServersObjectionsAreRead() {
-        List<ServerObjection> objections =
-                ServerObjection.parse(
+        List<ParameterError> objections =
+                ParameterError.parse(
                         """
                         2026-01-01 GMT [1] LOG:  1 kB is outside the valid range for parameter "work_mem" (64 kB .. 2147483647 kB)
                         2026-01-01 GMT [1] LOG:  -2 is outside the valid range for parameter "geqo_seed" (0 .. 1)
@@ -227,22 +243,22 @@ class ParsingTest {
 
         assertThat(objections)
                 .containsExactly(
-                        new ServerObjection("work_mem", "is not from 64 kB to 2147483647 kB", "64"),
-                        new ServerObjection("geqo_seed", "is not from 0 to 1", "0"),
-                        new ServerObjection(
+                        new ParameterError("work_mem", "is not from 64 kB to 2147483647 kB", "64"),
+                        new ParameterError("geqo_seed", "is not from 0 to 1", "0"),
+                        new ParameterError(
                                 "wal_level",
                                 "is not allowed (Available values: minimal, replica, logical)",
                                 null),
-                        new ServerObjection("fsync", "is wrong: it requires a Boolean value", null),
-                        new ServerObjection("no_such", null, null),
-                        new ServerObjection(
+                        new ParameterError("fsync", "is wrong: it requires a Boolean value", null),
+                        new ParameterError("no_such", null, null),
+                        new ParameterError(
                                 "the second", "can't be written into a configuration", null));
     }
 
     @Test
     void aLocalSectionReplacesTheDynamicOneAsAWhole() {
         ConfigDocument merged =
-                PostgresSettings.merge(
+                ServerSettings.merge(
                         ConfigDocument.of(
                                 Map.of("callbacks", Map.of("on_start", "a", "on_stop", "b"))),
                         ConfigDocument.of(Map.of("callbacks", Map.of("on_start", "c"))));
@@ -252,7 +268,7 @@ class ParsingTest {
     @Test
     void settingsAreMergedByTheirRules() {
         ConfigDocument merged =
-                PostgresSettings.merge(
+                ServerSettings.merge(
                         ConfigDocument.of(
                                 Map.of(
                                         "data_dir",
@@ -302,7 +318,7 @@ class ParsingTest {
 
     @Test
     void secretsPrintNothing() {
-        PostgresSettings settings =
+        ServerSettings settings =
                 of(
                         Map.of(
                                 "data_dir",
@@ -315,8 +331,8 @@ class ParsingTest {
         assertThat(settings.connUrl()).isEqualTo("postgres://localhost:5432/postgres");
     }
 
-    private static PostgresSettings of(Map<String, ?> section) {
-        return PostgresSettings.of(
+    private static ServerSettings of(Map<String, ?> section) {
+        return ServerSettings.of(
                 "s", MemberName.of("one"), ConfigDocument.of(section), ConfigDocument.EMPTY);
     }
 }

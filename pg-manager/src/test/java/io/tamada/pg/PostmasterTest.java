@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

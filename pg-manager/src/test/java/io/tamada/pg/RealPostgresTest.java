@@ -15,8 +15,11 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.pg.config.ConfigFiles;
+import io.tamada.pg.config.Parameters;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +55,8 @@ class RealPostgresTest extends ServerFixture {
         assertThat(one.sql("SELECT rolreplication FROM pg_roles WHERE rolname = 'repl'"))
                 .isEqualTo("t");
         if (primary.server().version() >= 110_000) {
-            assertThat(one.sql("SELECT current_user", one.settings().rewind)).isEqualTo("rewinder");
+            assertThat(one.sql("SELECT current_user", one.settings().server().rewind))
+                    .isEqualTo("rewinder");
         }
         assertThat(one.sql("SHOW cluster_name")).isEqualTo("test");
         assertThat(one.sql("SHOW wal_log_hints")).isEqualTo("on");
@@ -491,7 +495,7 @@ class RealPostgresTest extends ServerFixture {
         parameters.put("zero_damaged_pages", "off");
         parameters.put("deadlock_timeout", "2min");
         one.section.put("parameters", parameters);
-        Site site = one.site();
+        PostgresInstance site = one.site();
         Parameters wanted =
                 Parameters.of(
                         site.settings,

@@ -9,6 +9,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Eventually;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -98,7 +100,7 @@ class RefusedCopyTest {
         source.configure(Map.of());
         source.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
         replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
-        Site site = source.site();
+        PostgresInstance site = source.site();
         Sql.Target target =
                 site.target(site.localAddress(false), site.settings.replication, "postgres")
                         .replicating(Sql.Replication.PHYSICAL);

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// Shell scripts in the place of a user's commands.
-final class Scripts {
+public final class Scripts {
 
     private Scripts() {}
 
-    static Path write(Path folder, String name, String text) {
+    public static Path write(Path folder, String name, String text) {
         Path script = folder.resolve(name + ".sh");
         try {
             Files.writeString(script, "#!/bin/sh\n" + text + "\n");

@@ -18,6 +18,8 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ToolLogin;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -206,10 +208,13 @@ class ServerCareTest extends ServerFixture {
     void aBaseBackupDoesNotTakePartUnderTheMembersName() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
-        Site site = one.site();
+        PostgresInstance site = one.site();
         try (ToolLogin login =
                 ToolLogin.to(
-                        site, site.localAddress(false), one.settings().replication, "postgres")) {
+                        site,
+                        site.localAddress(false),
+                        one.settings().server().replication,
+                        "postgres")) {
             assertThat(login.conninfo()).doesNotContain("application_name=one");
         }
     }

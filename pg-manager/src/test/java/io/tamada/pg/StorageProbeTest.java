@@ -6,6 +6,9 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.StorageProbe;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +38,8 @@ class StorageProbeTest {
     }
 
     private static StorageProbe probe(DataDirectory data, Runnable changed) {
-        return new StorageProbe(TestServer.TIME, new ServerMemory(), () -> data, changed, () -> {});
+        return new StorageProbe(
+                TestServer.TIME, new ServerRuntimeState(), () -> data, changed, () -> {});
     }
 
     @Test

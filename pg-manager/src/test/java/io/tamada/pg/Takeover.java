@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Waiter;
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class Takeover implements AutoCloseable {
         primary.sql("CREATE TABLE IF NOT EXISTS public.written (n int)");
         standby = new TestServer("successor", Files.createTempDirectory(primary.folder, "next"));
         standby.cloneAndStart(primary);
-        client = primary.connect(primary.settings().superuser);
+        client = primary.connect(primary.settings().server().superuser);
         assertThat(commits()).as("the primary acknowledges commits").isTrue();
     }
 

@@ -21,6 +21,10 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.PostmasterFile;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.FreePorts;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,19 +39,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A real PostgreSQL in a temporary folder on a free loopback port, under a manager of its own.
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
     static final TimeSource TIME = new SystemTime();
 
     final MemberName name;
     final Path folder;
     final int port;
-    final Map<String, @Nullable Object> section = new LinkedHashMap<>();
+    public final Map<String, @Nullable Object> section = new LinkedHashMap<>();
     final Map<String, @Nullable Object> bootstrapSection = new LinkedHashMap<>();
-    PostgresManager manager;
+    public PostgresManager manager;
 
-    TestServer(String name, Path folder) {
+    public TestServer(String name, Path folder) {
         this(name, folder, Map.of());
     }
 
@@ -124,39 +128,39 @@ final class TestServer implements AutoCloseable {
     }
 
     /// Its parts apart from the manager's, with a session of their own.
-    Site site() {
+    public PostgresInstance site() {
         return site(settings());
     }
 
-    static Site site(PostgresSettings settings) {
-        Site unconnected =
-                new Site(
-                        settings,
+    static PostgresInstance site(PostgresSettings settings) {
+        PostgresInstance unconnected =
+                new PostgresInstance(
+                        settings.server(),
                         new CommandRunner(),
                         new KeptSession(_ -> {
                             throw new SQLException("not used");
                         }));
-        return new Site(
-                settings,
+        return new PostgresInstance(
+                settings.server(),
                 unconnected.runner,
                 new KeptSession(kind -> Sql.open(unconnected.local().replicating(kind))));
     }
 
     /// A new manager over the same data, as after a restart of the agent.
-    void restartAgent() {
+    public void restartAgent() {
         manager.close();
         manager = new PostgresManager(settings(), TIME);
     }
 
-    Path data() {
+    public Path data() {
         return folder.resolve(name.value());
     }
 
-    Upstream upstream() {
+    public Upstream upstream() {
         return new Upstream.Member(name, settings().connUrl());
     }
 
-    Deadline soon() {
+    public Deadline soon() {
         return Deadline.after(TIME, Duration.ofSeconds(20));
     }
 
@@ -168,16 +172,16 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    TaskResult run(PostgresTask task) {
+    public TaskResult run(PostgresTask task) {
         return manager.run(task, TaskProgress.SILENT);
     }
 
-    void succeed(PostgresTask task) {
+    public void succeed(PostgresTask task) {
         TaskResult result = run(task);
         assertThat(result.succeeded()).as(task.title() + ": " + result).isTrue();
     }
 
-    OrderResult apply(PostgresOrder order) {
+    public OrderResult apply(PostgresOrder order) {
         try {
             return manager.apply(order, soon());
         } catch (InterruptedException e) {
@@ -213,7 +217,7 @@ final class TestServer implements AutoCloseable {
     }
 
     /// Looks until it is as wanted.
-    LocalPostgres await(String what, Predicate<LocalPostgres> wanted) {
+    public LocalPostgres await(String what, Predicate<LocalPostgres> wanted) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         LocalPostgres seen = look();
         while (!wanted.test(seen)) {
@@ -241,7 +245,7 @@ final class TestServer implements AutoCloseable {
         return Objects.requireNonNull(OsProcess.of(Long.parseLong(sql(query))));
     }
 
-    static void awaitTrue(String what, BooleanSupplier condition) {
+    public static void awaitTrue(String what, BooleanSupplier condition) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
@@ -259,7 +263,7 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    void bootstrap(TestServer... clones) {
+    public void bootstrap(TestServer... clones) {
         succeed(new PostgresTask.Initialize());
         succeed(new PostgresTask.FinishBootstrap());
         assertThat(apply(new PostgresOrder.AssumeRole(MemberRole.PRIMARY)))
@@ -292,7 +296,7 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    void awaitStreaming() {
+    public void awaitStreaming() {
         await(
                 "streaming",
                 s -> s instanceof LocalPostgres.Standby standby && standby.isStreaming());
@@ -308,8 +312,8 @@ final class TestServer implements AutoCloseable {
                                 && timeline.equals(standby.server().timeline()));
     }
 
-    String sql(String statement) {
-        return sql(statement, settings().superuser);
+    public String sql(String statement) {
+        return sql(statement, settings().server().superuser);
     }
 
     String sql(String statement, Credentials as) {
@@ -326,11 +330,11 @@ final class TestServer implements AutoCloseable {
     }
 
     Connection connect(Credentials as) throws SQLException {
-        Site site = site();
+        PostgresInstance site = site();
         return Sql.open(site.target(site.localAddress(false), as, "postgres").patient(PATIENCE));
     }
 
-    long postmasterPid() {
+    public long postmasterPid() {
         PostmasterFile file = PostmasterFile.read(data());
         return file == null ? 0 : file.pid();
     }

@@ -3,6 +3,9 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.DataRemoval;
+import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

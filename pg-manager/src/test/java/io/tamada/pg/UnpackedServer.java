@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /// PostgreSQL of a major version other than the machine's, unpacked for the tests; and where that
 /// one is.
-final class UnpackedServer {
+public final class UnpackedServer {
 
     private UnpackedServer() {}
 
@@ -33,7 +33,7 @@ final class UnpackedServer {
     }
 
     /// Where all of the machine's own programs are: the PATH may lead to links to some of them.
-    static Path ofThisMachine() {
+    public static Path ofThisMachine() {
         String path = Objects.requireNonNull(System.getenv("PATH"));
         for (String directory : path.split(File.pathSeparator, -1)) {
             Path postgres = Path.of(directory, "postgres");

@@ -45,7 +45,7 @@ public record Credentials(String user, String password) {
     }
 
     /// Compares with what a client sent, in constant time.
-    boolean match(String header) {
+    public boolean match(String header) {
         return MessageDigest.isEqual(
                 header().getBytes(StandardCharsets.UTF_8), header.getBytes(StandardCharsets.UTF_8));
     }

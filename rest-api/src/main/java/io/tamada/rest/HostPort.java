@@ -34,7 +34,7 @@ public record HostPort(String host, int port) {
     }
 
     /// The address to bind to; resolves the name.
-    InetSocketAddress toBind() {
+    public InetSocketAddress toBind() {
         return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }
 

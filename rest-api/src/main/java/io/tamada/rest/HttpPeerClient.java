@@ -8,6 +8,8 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.rest.endpoint.ReadEndpoints;
+import io.tamada.rest.format.PeerDocuments;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

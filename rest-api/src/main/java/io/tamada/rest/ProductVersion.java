@@ -24,7 +24,7 @@ public final class ProductVersion {
     }
 
     /// A dotted version as one number, two digits for each part: `4.1.4` becomes `040104`.
-    static String padded(@Nullable String dotted) {
+    public static String padded(@Nullable String dotted) {
         StringBuilder out = new StringBuilder();
         for (String part : String.valueOf(dotted).split("\\.", -1)) {
             String digits =

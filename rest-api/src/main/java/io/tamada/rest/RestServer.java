@@ -1,6 +1,16 @@
 package io.tamada.rest;
 
 import io.tamada.ha.HaNode;
+import io.tamada.rest.auth.AuthRateLimiter;
+import io.tamada.rest.auth.Authorization;
+import io.tamada.rest.auth.HostNames;
+import io.tamada.rest.endpoint.HealthCheck;
+import io.tamada.rest.endpoint.Routes;
+import io.tamada.rest.http.CipherSuites;
+import io.tamada.rest.http.HttpTransport;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import io.tamada.rest.http.ServerTls;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,7 +35,7 @@ public final class RestServer implements AutoCloseable {
     private final Routes routes;
     private final ExecutorService lookUps;
     private final HostNames names;
-    private final Guesses guesses;
+    private final AuthRateLimiter guesses;
     private volatile HttpTransport transport;
     private RestSettings settings;
     private Authorization authorization;
@@ -38,7 +48,7 @@ public final class RestServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("rest-names-", 0).factory());
         this.names = new HostNames(node.time(), lookUps);
-        this.guesses = new Guesses(node.time());
+        this.guesses = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);
         this.authorization = authorization(settings);
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
@@ -151,14 +161,8 @@ public final class RestServer implements AutoCloseable {
         } catch (InterruptedException e) {
             return Response.text(503, "this member is stopping");
         } catch (RuntimeException | Error e) {
-            return failed(request, e);
+            return Response.failed(request, e);
         }
-    }
-
-    /// An error that is ours.
-    static Response failed(Request request, Throwable e) {
-        LOG.log(Level.ERROR, "REST: " + request.method() + " " + request.path() + " failed", e);
-        return Response.text(500, "An error of this member's own, see its log");
     }
 
     /// The status is for everybody; the document is not where reads are guarded.

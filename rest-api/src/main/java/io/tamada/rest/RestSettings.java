@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Values;
+import io.tamada.rest.http.CipherSuites;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -61,7 +62,7 @@ public record RestSettings(
         MINIMAL,
         PRODUCT_ONLY;
 
-        String header() {
+        public String header() {
             return switch (this) {
                 case ORIGINAL ->
                         "Tamada/" + ProductVersion.OWN + " Java/" + Runtime.version().feature();

@@ -7,6 +7,8 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
+import io.tamada.rest.auth.Allowlist;
+import io.tamada.rest.auth.HostNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

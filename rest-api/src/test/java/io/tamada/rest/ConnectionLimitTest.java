@@ -3,6 +3,7 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaEvent;
+import io.tamada.rest.http.HttpTransport;
 import io.tamada.testkit.Eventually;
 import java.io.File;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.rest.http.TransferGuard;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.net.Socket;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A member without an engine: its status is what a test says, its store is in memory and its clock
 /// stands still unless something would have to wait.
-final class FakeNode implements HaNode {
+public final class FakeNode implements HaNode {
 
     final ManualTime time = new ManualTime();
     final StoreFaults faults = new StoreFaults();
@@ -58,7 +58,7 @@ final class FakeNode implements HaNode {
     volatile FailsafeReply failsafeReply = new FailsafeReply.Off();
     volatile Runnable onWake = this::look;
 
-    FakeNode() {
+    public FakeNode() {
         status = Statuses.primary().at(time).build();
         store = keys.dcs(status.member().name(), Duration.ofSeconds(30), time.jumping(), faults);
     }

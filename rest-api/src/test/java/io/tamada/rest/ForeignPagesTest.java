@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.RawHttp.Answer;
+import io.tamada.rest.endpoint.Routes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

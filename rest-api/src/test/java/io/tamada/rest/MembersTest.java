@@ -10,6 +10,8 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.rest.RawHttp.Answer;
+import io.tamada.rest.endpoint.ConsoleEndpoint;
+import io.tamada.rest.endpoint.Trend;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;

@@ -7,14 +7,14 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /// HTTP over a bare socket: what is sent and what arrives, to the byte.
-final class RawHttp {
+public final class RawHttp {
 
     private static final int PATIENCE_MILLIS = 20_000;
 
     private RawHttp() {}
 
     /// @param head status line and headers
-    record Answer(int status, String head, String body) {
+    public record Answer(int status, String head, String body) {
         String header(String name) {
             return head.lines()
                     .filter(line -> line.regionMatches(true, 0, name + ":", 0, name.length() + 1))
@@ -66,7 +66,7 @@ final class RawHttp {
         return send(server, method, path, "", body);
     }
 
-    static Answer get(InetSocketAddress server, String path) throws IOException {
+    public static Answer get(InetSocketAddress server, String path) throws IOException {
         return send(server, "GET", path, "", "");
     }
 

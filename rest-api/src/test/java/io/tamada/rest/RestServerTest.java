@@ -29,6 +29,7 @@ import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.RawHttp.Answer;
+import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.testkit.StoreNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;

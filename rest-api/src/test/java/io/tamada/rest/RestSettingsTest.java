@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.PeerSettings.Verification;
+import io.tamada.rest.auth.Allowlist;
+import io.tamada.rest.auth.HostNames;
 import io.tamada.testkit.ManualTime;
 import java.net.InetAddress;
 import java.util.List;

@@ -26,13 +26,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Builds statuses: a test says what differs from a healthy member of the cluster `batman`.
-final class Statuses {
+public final class Statuses {
 
-    static final MemberName PG0 = MemberName.of("pg0");
-    static final MemberName PG1 = MemberName.of("pg1");
+    public static final MemberName PG0 = MemberName.of("pg0");
+    public static final MemberName PG1 = MemberName.of("pg1");
     static final SystemId SYSTEM = new SystemId("7711428675501749787");
-    static final Instant STARTED = Instant.parse("2026-11-23T18:01:43.384040Z");
-    static final long NOW = 1_000_000_000_000L;
+    public static final Instant STARTED = Instant.parse("2026-11-23T18:01:43.384040Z");
+    public static final long NOW = 1_000_000_000_000L;
     static final long SECOND = 1_000_000_000L;
 
     private MemberName name = PG0;
@@ -61,13 +61,13 @@ final class Statuses {
         this.view = ClusterView.builder().leader(PG0).initialized(SYSTEM).build();
     }
 
-    static Statuses primary() {
+    public static Statuses primary() {
         Statuses s = new Statuses(primaryServer(List.of()), MemberRole.PRIMARY);
         s.leaseLeft = 20 * SECOND;
         return s;
     }
 
-    static Statuses replica() {
+    public static Statuses replica() {
         Statuses s =
                 new Statuses(
                         standby(50_331_744, 50_331_700, "streaming", null), MemberRole.REPLICA);
@@ -98,11 +98,11 @@ final class Statuses {
                 Map.of());
     }
 
-    static LocalPostgres.Primary primaryServer(List<WalSender> senders) {
+    public static LocalPostgres.Primary primaryServer(List<WalSender> senders) {
         return new LocalPostgres.Primary(server(senders), Lsn.of(50_331_744), "", "on", null, true);
     }
 
-    static LocalPostgres.Standby standby(
+    public static LocalPostgres.Standby standby(
             long received, long replayed, @Nullable String state, @Nullable Long sourceEnd) {
         return new LocalPostgres.Standby(
                 server(List.of()),
@@ -115,7 +115,7 @@ final class Statuses {
                 sourceEnd == null ? null : Lsn.of(sourceEnd));
     }
 
-    static LocalPostgres stopped() {
+    public static LocalPostgres stopped() {
         return new LocalPostgres.Stopped(null, true, false, false, null);
     }
 
@@ -125,93 +125,93 @@ final class Statuses {
         return this;
     }
 
-    Statuses tags(Map<String, Object> all) {
+    public Statuses tags(Map<String, Object> all) {
         tags = new Tags(all);
         return this;
     }
 
-    Statuses config(Map<String, Object> config) {
+    public Statuses config(Map<String, Object> config) {
         settings = ClusterSettings.of(ConfigDocument.of(config));
         return this;
     }
 
-    Statuses view(@Nullable ClusterView value) {
+    public Statuses view(@Nullable ClusterView value) {
         view = value;
         return this;
     }
 
-    Statuses sync(MemberName leader, List<MemberName> standbys) {
+    public Statuses sync(MemberName leader, List<MemberName> standbys) {
         view = ClusterView.builder().leader(PG0).sync(SyncState.of(leader, standbys, 0)).build();
         return this;
     }
 
-    Statuses staleView() {
+    public Statuses staleView() {
         viewAge = 31 * SECOND;
         return this;
     }
 
-    Statuses neverSeen() {
+    public Statuses neverSeen() {
         view = null;
         seen = null;
         return this;
     }
 
-    Statuses postgres(LocalPostgres value) {
+    public Statuses postgres(LocalPostgres value) {
         postgres = value;
         return this;
     }
 
-    Statuses state(PostgresState value) {
+    public Statuses state(PostgresState value) {
         state = value;
         return this;
     }
 
-    Statuses role(MemberRole value) {
+    public Statuses role(MemberRole value) {
         role = value;
         return this;
     }
 
-    Statuses leading() {
+    public Statuses leading() {
         leaseLeft = 20 * SECOND;
         return this;
     }
 
-    Statuses withoutLease() {
+    public Statuses withoutLease() {
         leaseLeft = null;
         return this;
     }
 
-    Statuses pending(PendingRestart value) {
+    public Statuses pending(PendingRestart value) {
         pending = value;
         return this;
     }
 
-    Statuses scheduled(ScheduledRestart value) {
+    public Statuses scheduled(ScheduledRestart value) {
         scheduled = value;
         return this;
     }
 
-    Statuses failsafe() {
+    public Statuses failsafe() {
         failsafe = true;
         return this;
     }
 
-    Statuses watchdogFailed() {
+    public Statuses watchdogFailed() {
         watchdogFailed = true;
         return this;
     }
 
-    Statuses nextTurnIn(long seconds) {
+    public Statuses nextTurnIn(long seconds) {
         nextTurnIn = seconds * SECOND;
         return this;
     }
 
-    Statuses generation(String value) {
+    public Statuses generation(String value) {
         generation = value;
         return this;
     }
 
-    Statuses alarm(String value) {
+    public Statuses alarm(String value) {
         alarm = value;
         return this;
     }
@@ -221,7 +221,7 @@ final class Statuses {
         return this;
     }
 
-    HaStatus build() {
+    public HaStatus build() {
         return new HaStatus(
                 "batman",
                 MemberSettings.of(

@@ -1,0 +1,5 @@
+/// `tamadactl chaos`: faults for test clusters.
+@NullMarked
+package io.tamada.ctl.chaos;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.terminal.Console;
+import java.util.concurrent.Callable;
+
+/// What all commands have in common.
+public abstract class CtlCommand implements Callable<Integer> {
+
+    public final Ctl ctl;
+
+    public CtlCommand(Ctl ctl) {
+        this.ctl = ctl;
+    }
+
+    /// Does it.
+    ///
+    /// @throws CtlError when it can't be done
+    protected abstract Outcome act();
+
+    @Override
+    public final Integer call() {
+        return code(act());
+    }
+
+    /// The exit code. Commands that Patroni's tool does not have may have codes of their own.
+    protected int code(Outcome outcome) {
+        return ctl.exitCode(outcome);
+    }
+
+    public final Console console() {
+        return ctl.console();
+    }
+
+    /// Prints a result's message, if it has one.
+    final Outcome report(OperationResult result) {
+        if (!result.message().isEmpty()) {
+            console().line(result.message());
+        }
+        return result.outcome();
+    }
+}

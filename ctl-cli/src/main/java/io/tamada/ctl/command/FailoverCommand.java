@@ -1,0 +1,79 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.GroupView;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SyncState;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "failover",
+        description = {
+            "Promotes a member whether or not the cluster has a leader.",
+            "Commits that the candidate has not received are lost; on a healthy cluster use 'switchover'."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamadactl failover batman --candidate pg1",
+            "  tamadactl failover batman --candidate pg1 --force"
+        })
+final class FailoverCommand extends CtlCommand {
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--candidate", paramLabel = "NAME", description = "The member that is to lead.")
+    private @Nullable String candidate;
+
+    @Option(names = "--force", description = "Ask nothing.")
+    private boolean force;
+
+    FailoverCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        RoleTransfer transfer = RoleTransfer.begin(ctl, "failover", cluster, group, force);
+        String to = transfer.candidate(candidate, !force);
+        if (to == null) {
+            throw new CtlError("Failover could be performed only to a specific candidate");
+        }
+        GroupView view = transfer.view();
+        MemberName name = MemberName.of(to);
+        SyncState sync = view.view().sync().value();
+        boolean asynchronous =
+                view.settings().replication().isSynchronous()
+                        && sync.isActive()
+                        && !sync.includes(name);
+        if (asynchronous) {
+            MemberChoice.confirm(
+                    ctl,
+                    force,
+                    "failover",
+                    "Are you sure you want to failover to the asynchronous node %s? Acknowledged commits may be lost."
+                            .formatted(to));
+        }
+        MemberName current = view.leaderName();
+        MemberChoice.confirm(
+                ctl,
+                force,
+                "failover",
+                "Are you sure you want to failover cluster %s%s?"
+                        .formatted(
+                                transfer.cluster().name(),
+                                current == null ? "" : ", demoting current leader " + current));
+        return transfer.report(transfer.change().failover(to));
+    }
+}

@@ -1,0 +1,107 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.LeaderChange;
+import io.tamada.client.internal.MemberOperations;
+import io.tamada.ctl.Ctl;
+import io.tamada.ha.model.MemberStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "flush",
+        customSynopsis = "tamadactl flush [OPTIONS] CLUSTER [MEMBER...] restart|switchover",
+        description =
+                "Drops what was scheduled: restarts of members, or the switchover of the cluster.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamadactl flush batman restart",
+            "  tamadactl flush batman pg1 restart",
+            "  tamadactl flush batman switchover"
+        })
+final class FlushCommand extends CtlCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER")
+    private String cluster = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MEMBER... TARGET",
+            arity = "1..*",
+            description = "The target is the last: restart or switchover.")
+    private List<String> rest = List.of();
+
+    @Option(
+            names = {"-r", "--role"},
+            paramLabel = "ROLE",
+            converter = RoleFilter.Converter.class,
+            completionCandidates = RoleFilter.Candidates.class,
+            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+    private RoleFilter role = RoleFilter.ANY;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--force", description = "Ask nothing.")
+    private boolean force;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    FlushCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        return switch (rest.getLast()) {
+            case "restart" -> restarts(rest.subList(0, rest.size() - 1));
+            case "switchover" -> switchover();
+            default ->
+                    throw new ParameterException(
+                            spec.commandLine(),
+                            "The last argument is 'restart' or 'switchover', not '%s'"
+                                    .formatted(rest.getLast()));
+        };
+    }
+
+    private Outcome restarts(List<String> names) {
+        MemberChoice choice = MemberChoice.among(ctl, ctl.open(cluster, group), role, names);
+        List<MemberStatus> chosen =
+                names.isEmpty()
+                        ? choice.candidates()
+                        : choice.named(names, "'" + role.text() + "'");
+        MemberChoice.confirm(
+                ctl,
+                force,
+                "flush",
+                "Are you sure you want to flush scheduled restarts of members "
+                        + ClusterAccess.names(chosen)
+                        + "?");
+        Outcome outcome = Outcome.DONE;
+        for (MemberStatus member : chosen) {
+            if (member.scheduledRestart() == null) {
+                console().line("No scheduled restart for member " + member.name());
+                continue;
+            }
+            outcome =
+                    outcome.worse(
+                            report(
+                                    new MemberOperations(ctl.access(choice.cluster()))
+                                            .cancelRestart(member)));
+        }
+        return outcome;
+    }
+
+    private Outcome switchover() {
+        ClusterDcs target = ctl.open(cluster, group);
+        return report(new LeaderChange(ctl.timedAccess(target), target.look()).cancel());
+    }
+}

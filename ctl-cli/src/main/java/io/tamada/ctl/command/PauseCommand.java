@@ -1,0 +1,39 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.PauseSwitch;
+import io.tamada.ctl.Ctl;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "pause",
+        description =
+                "Stops automatic management: no failover happens until 'resume', and PostgreSQL is left as it is.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl pause batman --wait"})
+final class PauseCommand extends CtlCommand {
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    private boolean wait;
+
+    PauseCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), true).turn(wait));
+    }
+}

@@ -1,0 +1,111 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.Reinitialization;
+import io.tamada.ctl.Ctl;
+import io.tamada.ha.model.MemberStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reinit",
+        description = "Throws away the data of replicas and copies it anew.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamadactl reinit batman pg1",
+            "  tamadactl reinit batman pg1 pg2 --force --wait"
+        })
+final class ReinitCommand extends CtlCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER")
+    private String cluster = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MEMBER",
+            arity = "0..*",
+            description = "Default: asked for.")
+    private List<String> members = List.of();
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--wait", description = "Wait until it is done.")
+    private boolean wait;
+
+    @Option(
+            names = "--from-leader",
+            description = "Copy from the leader, with the built-in method.")
+    private boolean fromLeader;
+
+    @Option(names = "--force", description = "Ask nothing; cancel what the member is doing.")
+    private boolean force;
+
+    ReinitCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        ClusterDcs target = ctl.open(cluster, group);
+        MemberChoice choice = MemberChoice.among(ctl, target, RoleFilter.REPLICA, members);
+        List<MemberStatus> chosen = chosen(choice);
+        if (chosen.isEmpty()) {
+            return Outcome.DONE;
+        }
+        MemberChoice.confirm(
+                ctl,
+                force,
+                "reinitialize",
+                "Are you sure you want to reinitialize members "
+                        + ClusterAccess.names(chosen)
+                        + "?");
+        Reinitialization reinitialization = new Reinitialization(ctl.access(target));
+        Outcome outcome = Outcome.DONE;
+        List<MemberStatus> started = new ArrayList<>();
+        for (MemberStatus member : chosen) {
+            Outcome one = reinitialize(reinitialization, member);
+            outcome = outcome.worse(one);
+            if (one.isSuccess()) {
+                started.add(member);
+            }
+        }
+        return wait ? outcome.worse(reinitialization.await(started).outcome()) : outcome;
+    }
+
+    private List<MemberStatus> chosen(MemberChoice choice) {
+        if (!members.isEmpty()) {
+            return choice.named(members, RoleFilter.REPLICA.text());
+        }
+        if (force) {
+            return List.of();
+        }
+        String answer =
+                ctl.dialogue()
+                        .ask(
+                                "Which member do you want to reinitialize [%s]?"
+                                        .formatted(ClusterAccess.names(choice.candidates())),
+                                "");
+        return List.of(choice.one(answer));
+    }
+
+    private Outcome reinitialize(Reinitialization reinitialization, MemberStatus member) {
+        OperationResult result = reinitialization.begin(member, force, fromLeader);
+        Outcome outcome = report(result);
+        boolean cancel =
+                !force
+                        && Reinitialization.isBusy(result)
+                        && ctl.dialogue()
+                                .confirm(
+                                        "Do you want to cancel it and reinitialize %s anyway?"
+                                                .formatted(member.name()));
+        return cancel ? report(reinitialization.begin(member, true, fromLeader)) : outcome;
+    }
+}

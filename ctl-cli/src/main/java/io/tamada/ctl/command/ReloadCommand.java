@@ -1,0 +1,72 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.MemberOperations;
+import io.tamada.ctl.Ctl;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reload",
+        description = "Makes members read their configuration files again.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl reload batman --force", "  tamadactl reload batman pg1"})
+final class ReloadCommand extends CtlCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER")
+    private String cluster = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MEMBER",
+            arity = "0..*",
+            description = "Default: all of the role.")
+    private List<String> members = List.of();
+
+    @Option(
+            names = {"-r", "--role"},
+            paramLabel = "ROLE",
+            converter = RoleFilter.Converter.class,
+            completionCandidates = RoleFilter.Candidates.class,
+            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+    private RoleFilter role = RoleFilter.ANY;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--force", description = "Ask nothing.")
+    private boolean force;
+
+    ReloadCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        ClusterDcs target = ctl.open(cluster, group);
+        MemberChoice choice = MemberChoice.among(ctl, target, role, members);
+        List<MemberStatus> chosen =
+                members.isEmpty()
+                        ? choice.candidates()
+                        : choice.named(members, "'" + role.text() + "'");
+        MemberChoice.confirm(
+                ctl,
+                force,
+                "reload",
+                "Are you sure you want to reload members " + ClusterAccess.names(chosen) + "?");
+        Duration loopWait = target.look().settings().timings().loopWait();
+        MemberOperations operations = new MemberOperations(ctl.access(target));
+        Outcome outcome = Outcome.DONE;
+        for (MemberStatus member : chosen) {
+            outcome = outcome.worse(report(operations.reload(member, loopWait)));
+        }
+        return outcome;
+    }
+}

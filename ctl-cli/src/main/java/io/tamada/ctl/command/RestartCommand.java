@@ -1,0 +1,227 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.RestartOptions;
+import io.tamada.client.RestartStep;
+import io.tamada.client.RollingRestartOptions;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.MemberOperations;
+import io.tamada.client.internal.RestartOrder;
+import io.tamada.client.internal.RollingRestart;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.Moments;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restart",
+        description = {
+            "Restarts PostgreSQL of members, one after the other, at once or at a given time.",
+            "When one does not come back, the others are left as they are."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamadactl restart batman",
+            "  tamadactl restart batman pg1 --force",
+            "  tamadactl restart batman --rolling --dry-run",
+            "  tamadactl restart batman --pending --scheduled 2027-01-01T03:00+01:00"
+        })
+final class RestartCommand extends CtlCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER")
+    private String cluster = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MEMBER",
+            arity = "0..*",
+            description = "Default: all of the role.")
+    private List<String> members = List.of();
+
+    @Option(
+            names = {"-r", "--role"},
+            paramLabel = "ROLE",
+            converter = RoleFilter.Converter.class,
+            completionCandidates = RoleFilter.Candidates.class,
+            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+    private RoleFilter role = RoleFilter.ANY;
+
+    @Option(
+            names = "--rolling",
+            description =
+                    "Restart the members that have a pending restart or a new PostgreSQL version, one by one and with at most one switchover. Run it again to continue after a failure.")
+    private boolean rolling;
+
+    @Option(names = "--all", description = "With --rolling: also members that need no restart.")
+    private boolean all;
+
+    @Option(names = "--dry-run", description = "With --rolling: print the plan and change nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--any", description = "One of the members only, chosen at random.")
+    private boolean any;
+
+    @Option(
+            names = "--scheduled",
+            paramLabel = "TIME",
+            description = "When; without a zone in local time.")
+    private @Nullable String scheduled;
+
+    @Option(
+            names = "--pg-version",
+            paramLabel = "VERSION",
+            description = "Only if PostgreSQL is older than this.")
+    private @Nullable String version;
+
+    @Option(names = "--pending", description = "Only members whose settings wait for a restart.")
+    private boolean pending;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "How long a start may take, as in 30 or 5min.")
+    private @Nullable String timeout;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--force", description = "Ask nothing.")
+    private boolean force;
+
+    RestartCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        if (rolling) {
+            return rollingRestart();
+        }
+        if (dryRun || all) {
+            throw new CtlError("--dry-run and --all need --rolling");
+        }
+        ClusterDcs target = ctl.open(cluster, group);
+        MemberChoice choice = MemberChoice.among(ctl, target, role, members);
+        List<MemberStatus> chosen =
+                members.isEmpty()
+                        ? choice.candidates()
+                        : choice.named(members, "'" + role.text() + "'");
+        String when = scheduled;
+        if (when == null && !force) {
+            when =
+                    ctl.dialogue()
+                            .ask(
+                                    "When should the restart happen (for example %s)"
+                                            .formatted(
+                                                    Moments.example(
+                                                            ctl.world().time().wall(),
+                                                            ctl.world().zone())),
+                                    "now");
+        }
+        OffsetDateTime at = Moments.schedule(when == null ? "" : when, ctl.world().zone());
+        chosen = narrowed(chosen, at == null);
+        if (chosen.isEmpty()) {
+            console().line("No settings wait for a restart");
+            return Outcome.DONE;
+        }
+        MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
+        MemberOperations operations = new MemberOperations(ctl.access(target));
+        MemberOperations.RestartRequest request =
+                operations.request(new RestartOptions(pending, olderThan(), at), timeout);
+        if (at == null) {
+            return operations.restartInOrder(
+                    choice.byGroup(chosen).stream()
+                            .flatMap(one -> RestartOrder.of(one).stream())
+                            .toList(),
+                    request);
+        }
+        Outcome outcome = Outcome.DONE;
+        for (MemberStatus member : chosen) {
+            if (force) {
+                OperationResult _ = operations.cancelRestart(member);
+            }
+            outcome = outcome.worse(report(operations.restart(member, request)));
+        }
+        return outcome;
+    }
+
+    private Outcome rollingRestart() {
+        if (!members.isEmpty()
+                || role != RoleFilter.ANY
+                || any
+                || scheduled != null
+                || (all && pending)) {
+            throw new CtlError(
+                    "--rolling covers the whole cluster now: it takes no members, --role, --any or --scheduled, and only one of --all and --pending");
+        }
+        ClusterDcs target = ctl.openGroup(cluster, group);
+        Duration limit =
+                timeout == null ? RollingRestartOptions.NEEDED.timeout() : Moments.span(timeout);
+        RollingRestart restart =
+                new RollingRestart(
+                        ctl.timedAccess(target), new RollingRestartOptions(all, version, limit));
+        ctl.showMembers(target, List.of(target.look()));
+        List<RestartStep> steps = restart.plan();
+        if (steps.isEmpty()) {
+            console().line("No member needs a restart; --all restarts them anyway");
+            return Outcome.DONE;
+        }
+        for (int i = 0; i < steps.size(); i++) {
+            console().line("%d. %s".formatted(i + 1, steps.get(i)));
+        }
+        if (dryRun) {
+            console().line("Nothing was changed");
+            return Outcome.DONE;
+        }
+        MemberChoice.confirm(ctl, force, "restart", "Are you sure you want to take these steps?");
+        OperationResult result = restart.run(steps);
+        if (!result.isSuccess()) {
+            throw new CtlError(result.message());
+        }
+        return report(result);
+    }
+
+    private List<MemberStatus> narrowed(List<MemberStatus> chosen, boolean immediate) {
+        List<MemberStatus> result =
+                pending && immediate
+                        ? chosen.stream().filter(MemberStatus::isRestartPending).toList()
+                        : chosen;
+        return any && !result.isEmpty()
+                ? List.of(result.get(ThreadLocalRandom.current().nextInt(result.size())))
+                : result;
+    }
+
+    private String question(List<MemberStatus> chosen, @Nullable OffsetDateTime at) {
+        String names = ClusterAccess.names(chosen);
+        if (at == null) {
+            return "Are you sure you want to restart members " + names + "?";
+        }
+        String note =
+                pending
+                        ? " (which of them have settings that wait for a restart is decided at that time)"
+                        : "";
+        return "Are you sure you want to schedule restart of members %s at %s%s?"
+                .formatted(names, ClusterAccess.iso(at), note);
+    }
+
+    private @Nullable String olderThan() {
+        String answer =
+                version == null && !force
+                        ? ctl.dialogue()
+                                .ask(
+                                        "Restart if the PostgreSQL version is older than (for example 17.2)",
+                                        "")
+                        : version;
+        return answer == null || answer.isEmpty() ? null : answer;
+    }
+}

@@ -1,0 +1,38 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.PauseSwitch;
+import io.tamada.ctl.Ctl;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "resume",
+        description = "Resumes automatic management after 'pause'.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl resume batman --wait"})
+final class ResumeCommand extends CtlCommand {
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    private boolean wait;
+
+    ResumeCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false).turn(wait));
+    }
+}

@@ -1,0 +1,90 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.output.LiveScreen;
+import io.tamada.ctl.terminal.Paint;
+import io.tamada.ha.dcs.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "watch",
+        description = {
+            "Follows a cluster live: its members, how their lag develops, what they are at, and what happened.",
+            "Shows a change as soon as the store has it. Ctrl-C leaves; where there is no terminal, each change"
+                    + " is a line."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl watch batman", "  tamadactl watch batman >> changes.log"})
+final class WatchCommand extends CtlCommand {
+
+    /// Members are asked this often, also when the store has nothing new.
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    private static final String HOME = "\033[H";
+    private static final String REST_OF_LINE = "\033[K";
+    private static final String REST_OF_SCREEN = "\033[J";
+    private static final String CLEAR = "\033[2J";
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Default: the configured scope.")
+    private @Nullable String cluster;
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    WatchCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        ClusterDcs target = ctl.open(cluster, group);
+        boolean terminal = console().isTerminal();
+        LiveScreen screen = new LiveScreen(ctl.world().zone());
+        Semaphore changed = new Semaphore(0);
+        if (terminal) {
+            console().print(CLEAR);
+        }
+        try (Subscription _ = target.watch(_ -> changed.release())) {
+            do {
+                changed.drainPermits();
+                show(target, screen, terminal);
+            } while (ctl.world().pauses().pause(PERIOD, changed));
+        }
+        return Outcome.DONE;
+    }
+
+    private void show(ClusterDcs target, LiveScreen screen, boolean terminal) {
+        List<String> news;
+        try {
+            GroupView view = target.look();
+            news =
+                    screen.see(
+                            ctl.world().time().wall(),
+                            view,
+                            MemberFacts.of(view.members(), ctl.api(), ctl.world().time()));
+        } catch (ClientException e) {
+            news = screen.lost(ctl.world().time().wall(), String.valueOf(e.getMessage()));
+        }
+        if (terminal) {
+            String text =
+                    screen.text(target, Paint.of(ctl.world())).replace("\n", REST_OF_LINE + "\n");
+            console().print(HOME + text + REST_OF_SCREEN);
+        } else {
+            news.forEach(console()::line);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// One class for each command, and the dialogues that they share.
+@NullMarked
+package io.tamada.ctl.command;
+
+import org.jspecify.annotations.NullMarked;

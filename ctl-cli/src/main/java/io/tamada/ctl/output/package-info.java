@@ -1,0 +1,5 @@
+/// Tables and texts.
+@NullMarked
+package io.tamada.ctl.output;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.ctl.chaos;
+
+import org.jspecify.annotations.NullMarked;

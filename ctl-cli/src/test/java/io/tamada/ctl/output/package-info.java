@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.ctl.output;
+
+import org.jspecify.annotations.NullMarked;

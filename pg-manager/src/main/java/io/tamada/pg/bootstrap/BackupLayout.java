@@ -1,0 +1,123 @@
+package io.tamada.pg.bootstrap;
+
+import io.tamada.pg.config.ProgramOptions;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.Intent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Where a base backup puts WAL and tablespaces: where the options say, else where the replaced
+/// data had them, else where the source has them.
+///
+/// @param wal null for the data directory itself
+/// @param arguments what `pg_basebackup` needs for that besides the user's options
+public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arguments) {
+
+    private static final System.Logger LOG = System.getLogger(BackupLayout.class.getName());
+
+    private static final String TABLESPACES =
+            "SELECT oid::text, pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'";
+
+    static BackupLayout of(
+            PostgresInstance site, ServerAddress source, ProgramOptions options, Intent intent)
+            throws InterruptedException {
+        List<String> arguments = new ArrayList<>();
+        Path wal = options.walDirectory();
+        if (wal == null && intent.walLink() != null) {
+            wal = intent.walLink();
+            arguments.add((site.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=") + wal);
+        }
+        List<Path> tablespaces = new ArrayList<>();
+        locations(site, source)
+                .forEach((oid, location) -> {
+                    Path mapped = mapped(options, location);
+                    Path before = intent.links().get("pg_tblspc/" + oid);
+                    if (mapped == null && before != null && !before.equals(Path.of(location))) {
+                        mapped = before;
+                        arguments.add(
+                                "--tablespace-mapping="
+                                        + escaped(location)
+                                        + "="
+                                        + escaped(before.toString()));
+                    }
+                    tablespaces.add(mapped == null ? Path.of(location) : mapped);
+                });
+        return new BackupLayout(wal, tablespaces, arguments);
+    }
+
+    private static @Nullable Path mapped(ProgramOptions options, String location) {
+        String start = escaped(location) + "=";
+        return options.values("tablespace-mapping").stream()
+                .filter(mapping -> mapping.startsWith(start))
+                .map(mapping ->
+                        Path.of(mapping.substring(start.length()).replace("\\=", "=")).normalize())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String escaped(String path) {
+        return path.replace("=", "\\=");
+    }
+
+    /// The source's tablespace locations by OID; none when it can't be asked.
+    private static Map<String, String> locations(PostgresInstance site, ServerAddress source) {
+        Map<String, String> locations = new TreeMap<>();
+        try (Connection connection = Sql.open(SourceCheck.target(site, source));
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(TABLESPACES)) {
+            while (rows.next()) {
+                locations.put(rows.getString(1), rows.getString(2));
+            }
+        } catch (SQLException e) {
+            LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "The tablespaces of the source can't be read: {0}",
+                    Sql.problem(e));
+        }
+        return locations;
+    }
+
+    List<Path> walDirectories() {
+        return wal == null ? List.of() : List.of(wal);
+    }
+
+    /// Why `pg_basebackup` would refuse a directory even after the data is deleted; null when it
+    /// would find all of them empty.
+    public @Nullable String obstacle(Path root, Intent intent) throws IOException {
+        List<Path> outside = new ArrayList<>(walDirectories());
+        outside.addAll(tablespaces);
+        for (Path directory : Stream.concat(Stream.of(root), outside.stream()).toList()) {
+            if (Files.exists(directory.resolve("lost+found"))) {
+                return directory
+                        + " is the top of a file system and holds lost+found, and pg_basebackup fills empty"
+                        + " directories only: use a directory below it";
+            }
+        }
+        outside.removeAll(intent.walDirectories());
+        for (Path directory : outside) {
+            for (Path entry : DataDirectory.entries(directory)) {
+                if (!intent.coversInTablespace(entry)) {
+                    return entry
+                            + " does not belong to this data directory, and pg_basebackup needs "
+                            + directory
+                            + " empty: move it away";
+                }
+            }
+        }
+        return null;
+    }
+}

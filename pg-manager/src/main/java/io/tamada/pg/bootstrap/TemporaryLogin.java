@@ -1,0 +1,124 @@
+package io.tamada.pg.bootstrap;
+
+import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/// Lets the agent into a restored cluster whose passwords are not the configured ones yet.
+///
+/// A `trust` line for the superuser from this machine is at the top of `pg_hba.conf` only until one
+/// connection is open.
+public final class TemporaryLogin {
+
+    private static final String MARK = " # temporary login of the agent\n";
+    private static final Duration RELOAD_WAIT = Duration.ofSeconds(5);
+    private static final Duration POLL = Duration.ofMillis(20);
+    private static final ReentrantLock FILE = new ReentrantLock();
+
+    private TemporaryLogin() {}
+
+    /// Opens the connection in the usual way if the server allows that.
+    public static Connection open(PostgresInstance site, Sql.Target target) throws SQLException {
+        try {
+            return Sql.open(target);
+        } catch (SQLException e) {
+            if (!Sql.isLoginRefused(e) || site.settings.bootstrap.custom() == null) {
+                throw e;
+            }
+            FILE.lock();
+            try {
+                return openTrusted(site, target);
+            } catch (IOException failure) {
+                throw new SQLException(
+                        Sql.problem(e)
+                                + ", and pg_hba.conf can't be changed to set the passwords: "
+                                + failure,
+                        e.getSQLState(),
+                        failure);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw e;
+            } finally {
+                FILE.unlock();
+            }
+        }
+    }
+
+    private static Connection openTrusted(PostgresInstance site, Sql.Target target)
+            throws IOException, SQLException, InterruptedException {
+        String user = Sql.identifier(target.role().usernameOrSystemUser());
+        String line =
+                target.address().host().startsWith("/")
+                        ? "local all " + user
+                        : "host all " + user + " samehost";
+        Path file = file(site);
+        write(
+                file,
+                new String(
+                                (line + " trust" + MARK).getBytes(StandardCharsets.UTF_8),
+                                StandardCharsets.ISO_8859_1)
+                        + read(file));
+        try {
+            site.postmaster.signal(Signal.HUP);
+            long end = System.nanoTime() + RELOAD_WAIT.toNanos();
+            while (true) {
+                Thread.sleep(POLL);
+                try {
+                    return Sql.open(target);
+                } catch (SQLException e) {
+                    if (!Sql.isLoginRefused(e) || System.nanoTime() - end >= 0) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            // An interrupt would close the file before it is written.
+            boolean interrupted = Thread.interrupted();
+            remove(site);
+            site.postmaster.signal(Signal.HUP);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /// Removes the line, also one that a killed agent has left.
+    public static void remove(PostgresInstance site) throws IOException {
+        Path file = file(site);
+        String text = Files.isReadable(file) ? read(file) : "";
+        if (text.contains(MARK)) {
+            write(
+                    file,
+                    text.lines()
+                            .filter(line -> !line.endsWith(MARK.stripTrailing()))
+                            .collect(Collectors.joining("\n", "", "\n")));
+        }
+    }
+
+    private static Path file(PostgresInstance site) {
+        String configured = site.files.written("hba_file");
+        return configured == null ? site.files.hba() : Path.of(configured);
+    }
+
+    /// This encoding keeps every byte.
+    private static String read(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        AtomicFile.write(
+                file.toRealPath(),
+                text.getBytes(StandardCharsets.ISO_8859_1),
+                Files.getPosixFilePermissions(file));
+    }
+}

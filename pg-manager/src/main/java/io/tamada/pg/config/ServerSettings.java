@@ -1,0 +1,312 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.pg.ControlledParameter;
+import io.tamada.pg.Credentials;
+import io.tamada.pg.Secret;
+import io.tamada.pg.bootstrap.BootstrapSettings;
+import io.tamada.pg.bootstrap.ReplicaMethod;
+import io.tamada.pg.sql.ConnInfo;
+import io.tamada.pg.sql.LocalAddress;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.PgVersion;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The `postgresql` section, parsed and checked: what `PostgresSettings` holds. Immutable.
+public final class ServerSettings {
+
+    /// The file in a data directory where agents keep a copy of the dynamic configuration.
+    public static final String DYNAMIC_COPY = "patroni.dynamic.json";
+
+    private static final String SCRAM = "scram-sha-256";
+
+    private static final List<String> LOCAL_ONLY =
+            List.of(
+                    "connect_address",
+                    "proxy_address",
+                    "listen",
+                    "config_dir",
+                    "data_dir",
+                    "pgpass",
+                    "authentication");
+
+    public final String scope;
+    public final MemberName name;
+    public final Path dataDir;
+    public final Path configDir;
+    public final String configBaseName;
+    public final @Nullable Path binDir;
+    public final Map<String, String> binNames;
+    public final @Nullable String customConf;
+    public final Path pgpass;
+    public final @Nullable Path serverLog;
+    public final ServerAddress listen;
+    public final ServerAddress connectAddress;
+    public final @Nullable ServerAddress proxyAddress;
+    public final boolean useUnixSocket;
+    public final boolean useUnixSocketRepl;
+    public final String database;
+    public final Credentials superuser;
+    public final Credentials replication;
+    public final Credentials rewind;
+    public final RoleVariants<Map<String, String>> parameters;
+    public final RoleVariants<List<String>> hba;
+    public final RoleVariants<List<String>> ident;
+    public final Map<String, String> recoveryConf;
+    public final List<ReplicaMethod> replicaMethods;
+    public final Map<String, ReplicaMethod> namedMethods;
+    public final boolean useRewind;
+    public final ProgramOptions rewindOptions;
+    public final boolean removeDataOnRewindFailure;
+    public final boolean removeDataOnDivergedTimelines;
+    public final boolean removeDataOnMissingWal;
+
+    /// Where diverged WAL is kept before it is undone; null for nowhere.
+    public final @Nullable Path keepDivergedWal;
+
+    public final Map<String, String> callbacks;
+    public final @Nullable String prePromote;
+    public final @Nullable String beforeStop;
+    public final Duration startTimeout;
+    public final @Nullable String krbsrvname;
+    public final BootstrapSettings bootstrap;
+
+    private final ConfigDocument given;
+    private final ConfigDocument givenBootstrap;
+
+    private ServerSettings(
+            String scope, MemberName name, ConfigDocument given, ConfigDocument givenBootstrap) {
+        this.given = given;
+        this.givenBootstrap = givenBootstrap;
+        SettingsTree tree = new SettingsTree("postgresql", given);
+        this.scope = scope;
+        this.name = name;
+        String data = tree.text("data_dir");
+        if (data == null || data.isBlank()) {
+            throw tree.wrong("data_dir", data, "the path of a data directory");
+        }
+        dataDir = Path.of(data).toAbsolutePath().normalize();
+        configDir =
+                Path.of(tree.text("config_dir", dataDir.toString())).toAbsolutePath().normalize();
+        configBaseName = tree.text("config_base_name", "postgresql");
+        String bin = tree.text("bin_dir");
+        binDir = bin == null || bin.isBlank() ? null : Path.of(bin);
+        binNames = tree.texts("bin_name");
+        String custom = tree.text("custom_conf");
+        customConf = custom == null || custom.isBlank() ? null : custom;
+        pgpass =
+                Path.of(tree.text("pgpass", System.getProperty("user.home", ".") + "/pgpass"))
+                        .toAbsolutePath();
+        String log = tree.text("server_log");
+        serverLog = log == null ? null : Path.of(log).toAbsolutePath();
+        listen = ServerAddress.parse("postgresql.listen", tree.text("listen", "localhost"));
+        String connect = tree.text("connect_address");
+        connectAddress =
+                connect == null
+                        ? new ServerAddress(LocalAddress.reachable(listen.host()), listen.port())
+                        : ServerAddress.parse("postgresql.connect_address", connect);
+        String proxy = tree.text("proxy_address");
+        proxyAddress =
+                proxy == null ? null : ServerAddress.parse("postgresql.proxy_address", proxy);
+        useUnixSocket = tree.flag("use_unix_socket", false);
+        useUnixSocketRepl = tree.flag("use_unix_socket_repl", false);
+        database = tree.text("database", "postgres");
+        SettingsTree authentication = tree.section("authentication");
+        superuser = credentials(authentication.section("superuser"));
+        replication = credentials(authentication.section("replication"));
+        rewind =
+                authentication.has("rewind")
+                        ? credentials(authentication.section("rewind"))
+                        : superuser;
+        parameters = RoleVariants.of("parameters", key -> tree.has(key) ? tree.texts(key) : null);
+        hba = RoleVariants.of("pg_hba", tree::lines);
+        ident = RoleVariants.of("pg_ident", tree::lines);
+        recoveryConf = tree.texts("recovery_conf");
+        String methodsKey =
+                tree.has("create_replica_methods")
+                        ? "create_replica_methods"
+                        : "create_replica_method";
+        namedMethods = new LinkedHashMap<>();
+        replicaMethods =
+                tree.words(methodsKey, List.of(ReplicaMethod.BASEBACKUP)).stream()
+                        .map(method -> ReplicaMethod.of(method, tree))
+                        .toList();
+        tree.entries()
+                .forEach((key, value) -> {
+                    boolean method = value instanceof Map<?, ?> map && map.containsKey("command");
+                    if (method || key.equals(ReplicaMethod.BASEBACKUP)) {
+                        namedMethods.put(key, ReplicaMethod.of(key, tree));
+                    }
+                });
+        useRewind = tree.flag("use_pg_rewind", false);
+        rewindOptions = tree.options("rewind");
+        removeDataOnRewindFailure = tree.flag("remove_data_directory_on_rewind_failure", false);
+        removeDataOnDivergedTimelines =
+                tree.flag("remove_data_directory_on_diverged_timelines", false);
+        removeDataOnMissingWal = tree.flag("remove_data_directory_on_missing_wal", false);
+        String keep = tree.text("keep_diverged_wal");
+        keepDivergedWal = keep == null || keep.isBlank() ? null : Path.of(keep);
+        if (keepDivergedWal != null
+                && (!keepDivergedWal.isAbsolute() || keepDivergedWal.startsWith(dataDir))) {
+            throw tree.wrong(
+                    "keep_diverged_wal", keep, "an absolute path outside the data directory");
+        }
+        callbacks = tree.texts("callbacks");
+        callbacks.keySet().forEach(event -> tree.section("callbacks").command(event));
+        prePromote = tree.command("pre_promote");
+        beforeStop = tree.command("before_stop");
+        startTimeout = Duration.ofSeconds(tree.integer("pg_ctl_timeout", 60, 1, 86_400));
+        krbsrvname = tree.text("krbsrvname");
+        this.bootstrap = BootstrapSettings.of(new SettingsTree("bootstrap", givenBootstrap));
+    }
+
+    /// Reads the merged configuration.
+    ///
+    /// @param postgresql the `postgresql` section in force, see [#merge]
+    /// @param bootstrap the `bootstrap` section; empty when there is none
+    /// @throws IllegalArgumentException naming the setting, its value and what is expected
+    public static ServerSettings of(
+            String scope, MemberName name, ConfigDocument postgresql, ConfigDocument bootstrap) {
+        return new ServerSettings(scope, name, postgresql, bootstrap);
+    }
+
+    /// These settings laid over a dynamic `postgresql` section. Parameters that all members must
+    /// agree on keep their value where the section has none.
+    public ServerSettings over(ConfigDocument dynamic) {
+        ConfigDocument fallback =
+                ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
+        return of(scope, name, merge(fallback.patched(dynamic), given), givenBootstrap);
+    }
+
+    /// Whether `pg_hba` admits nobody whose password is stored in another way: what PostgreSQL
+    /// stores before 14 unless it is told to.
+    public boolean requiresScram() {
+        Map<String, String> own = parameters.base();
+        if (own != null && own.containsKey("password_encryption")) {
+            return SCRAM.equals(own.get("password_encryption"));
+        }
+        return Stream.of(
+                        hba.base() == null ? Stream.<String>empty() : hba.base().stream(),
+                        hba.byRole().values().stream().flatMap(List::stream),
+                        bootstrap.hba().stream())
+                .flatMap(lines -> lines)
+                .filter(line -> !line.strip().startsWith("#"))
+                .anyMatch(line -> List.of(line.strip().split("\\s+")).contains(SCRAM));
+    }
+
+    /// Lays this member's `postgresql` section over the dynamic one.
+    ///
+    /// The dynamic one may not carry what is local to a member, and parameters that all members
+    /// must agree on count from the dynamic one alone.
+    public static ConfigDocument merge(ConfigDocument dynamic, ConfigDocument local) {
+        Map<String, @Nullable Object> shared = new LinkedHashMap<>(dynamic.root());
+        shared.keySet().removeAll(LOCAL_ONLY);
+        Map<String, @Nullable Object> own = new LinkedHashMap<>(local.root());
+        if (own.get("parameters") instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
+            Set<String> controlled = ControlledParameter.names();
+            map.forEach((key, value) -> {
+                if (!controlled.contains(String.valueOf(key))) {
+                    parameters.put(String.valueOf(key), value);
+                }
+            });
+            own.put("parameters", parameters);
+        }
+        // Parameters are merged one by one; of everything else the local section has the whole say.
+        own.keySet().stream().filter(key -> !key.equals("parameters")).forEach(shared::remove);
+        return ConfigDocument.of(shared).patched(ConfigDocument.of(own));
+    }
+
+    public MemberName name() {
+        return name;
+    }
+
+    public Path dataDir() {
+        return dataDir;
+    }
+
+    /// The host by which the server is reached from this machine.
+    public String localHost() {
+        return LocalAddress.reachable(listen.host());
+    }
+
+    /// What other servers need besides the user's name to log in as superuser here, as libpq writes
+    /// it; null when that is nothing.
+    public @Nullable String superuserLogin() {
+        Secret password = superuser.password();
+        String login =
+                new ConnInfo()
+                        .put("password", password == null ? null : password.reveal())
+                        .put("sslcert", superuser.tls().get("sslcert"))
+                        .put("sslkey", superuser.tls().get("sslkey"))
+                        .text(PgVersion.UNKNOWN);
+        return login.isEmpty() ? null : login;
+    }
+
+    /// The name of PostgreSQL's server program, as its processes show it.
+    public String serverProgram() {
+        return binNames.getOrDefault("postgres", "postgres");
+    }
+
+    /// `use_pg_rewind`.
+    public boolean useRewind() {
+        return useRewind;
+    }
+
+    public boolean removeDataOnRewindFailure() {
+        return removeDataOnRewindFailure;
+    }
+
+    public boolean removeDataOnDivergedTimelines() {
+        return removeDataOnDivergedTimelines;
+    }
+
+    public boolean removeDataOnMissingWal() {
+        return removeDataOnMissingWal;
+    }
+
+    /// Some replica method needs no running source.
+    public boolean cloneWithoutLeader() {
+        return replicaMethods.stream()
+                .anyMatch(m -> m instanceof ReplicaMethod.CustomMethod custom && custom.noLeader());
+    }
+
+    /// What to publish for clients: address and database, no credentials.
+    public String connUrl() {
+        return "postgres://" + connectAddress.urlForm() + "/" + database;
+    }
+
+    /// What to publish for clients behind a proxy; null without `proxy_address`.
+    public @Nullable String proxyUrl() {
+        return proxyAddress == null
+                ? null
+                : "postgres://" + proxyAddress.urlForm() + "/" + database;
+    }
+
+    private static Credentials credentials(SettingsTree section) {
+        Map<String, String> tls = new LinkedHashMap<>();
+        for (String key : Credentials.TLS_KEYS) {
+            String value = section.text(key);
+            if (value != null) {
+                tls.put(key, value);
+            }
+        }
+        return new Credentials(
+                section.text("username"),
+                secret(section.text("password")),
+                secret(section.text("sslpassword")),
+                tls);
+    }
+
+    private static @Nullable Secret secret(@Nullable String text) {
+        return text == null ? null : Secret.of(text);
+    }
+}

@@ -1,0 +1,53 @@
+package io.tamada.pg.health;
+
+import io.tamada.pg.process.OsProcess;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/// How much a set of processes has worked between two samples.
+final class Activity {
+
+    /// Polling and logging stay below these rates.
+    private static final long BYTES_PER_SECOND = 24 * 1024;
+
+    private static final double TICKS_PER_SECOND = 3;
+
+    private final Map<OsProcess, Usage> usage = new HashMap<>();
+    private final long atNanos;
+
+    Activity(Collection<OsProcess> processes, long atNanos) {
+        this.atNanos = atNanos;
+        processes.forEach(process -> usage.put(process, Usage.of(process)));
+    }
+
+    long atNanos() {
+        return atNanos;
+    }
+
+    /// Whether they have read or written since, or one of them waits for a disk. Without I/O
+    /// counters the processor time decides.
+    boolean usedDiskSince(Activity before) {
+        return usage.values().stream().anyMatch(Usage::waitsForDisk)
+                || rate(before, Usage::bytes) >= BYTES_PER_SECOND
+                || (!Usage.COUNTS_BYTES && usedProcessorSince(before));
+    }
+
+    boolean workedSince(Activity before) {
+        return usedDiskSince(before) || usedProcessorSince(before);
+    }
+
+    private boolean usedProcessorSince(Activity before) {
+        return rate(before, Usage::ticks) >= TICKS_PER_SECOND;
+    }
+
+    private double rate(Activity before, ToLongFunction<Usage> counter) {
+        long sum = 0;
+        for (Map.Entry<OsProcess, Usage> now : usage.entrySet()) {
+            Usage then = before.usage.getOrDefault(now.getKey(), Usage.NONE);
+            sum += Math.max(0, counter.applyAsLong(now.getValue()) - counter.applyAsLong(then));
+        }
+        return sum * 1e9 / Math.max(1, atNanos - before.atNanos);
+    }
+}

@@ -1,0 +1,216 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import java.io.EOFException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out whether a running server accepts new connections, and if not, whose fault that is. The
+/// kept session can't show it: it outlives a hung postmaster and a changed password.
+///
+/// One attempt is in flight at a time, in the background.
+final class ConnectionCheck {
+
+    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+
+    private final TimeSource time;
+    private final Changes changes;
+    private @Nullable OsProcess postmaster;
+    private boolean running;
+    private long attemptNanos;
+    private @Nullable Finding finding;
+
+    /// The server when the last attempt failed; null after a success.
+    private volatile @Nullable Sample lastFailure;
+
+    private record Finding(Cause cause, String detail, long sinceNanos) {}
+
+    private record Sample(
+            long attemptNanos,
+            List<OsProcess> processes,
+            Activity activity,
+            long postmasterSwitches) {}
+
+    ConnectionCheck(TimeSource time, Changes changes) {
+        this.time = time;
+        this.changes = changes;
+    }
+
+    /// Null while the last attempt succeeded.
+    synchronized ServerHealth.@Nullable ConnectionFailure failure() {
+        Finding known = finding;
+        return known == null
+                ? null
+                : new ServerHealth.ConnectionFailure(
+                        known.cause(),
+                        known.detail(),
+                        Duration.ofNanos(time.nanos() - known.sinceNanos()));
+    }
+
+    /// No server runs that should accept connections.
+    synchronized void forget() {
+        postmaster = null;
+        finding = null;
+        lastFailure = null;
+    }
+
+    /// Starts an attempt if one is due: five times per `primary_start_timeout`, and sooner when
+    /// something looks wrong.
+    synchronized void check(
+            PostgresInstance site, OsProcess server, ClusterSettings cluster, boolean suspected) {
+        long now = time.nanos();
+        if (!server.equals(postmaster)) {
+            forget();
+            postmaster = server;
+            attemptNanos = suspected ? now - AGAIN.toNanos() : now;
+        }
+        Duration limit =
+                cluster.primaryStartTimeout().isZero()
+                        ? cluster.timings().ttl()
+                        : cluster.primaryStartTimeout();
+        long interval =
+                suspected || lastFailure != null
+                        ? AGAIN.toNanos()
+                        : Math.clamp(limit.toNanos() / 5, AGAIN.toNanos(), INTERVAL_MAX.toNanos());
+        if (!running && now - attemptNanos >= interval) {
+            running = true;
+            attemptNanos = now;
+            Thread.ofVirtual().name("connection-check").start(() -> attempt(site, server, now));
+        }
+    }
+
+    private void attempt(PostgresInstance site, OsProcess server, long begun) {
+        Finding found = null;
+        try (Connection _ = Sql.open(site.local())) {
+            lastFailure = null;
+            site.sql.releaseWalSender();
+        } catch (SQLException e) {
+            List<OsProcess> processes = ServerProcesses.all(site);
+            Sample before = lastFailure;
+            Sample now =
+                    new Sample(
+                            begun,
+                            processes,
+                            new Activity(processes, time.nanos()),
+                            Usage.switches(server));
+            lastFailure = now;
+            Cause cause = cause(site, server, e, before, now);
+            if (cause != null) {
+                found =
+                        new Finding(
+                                cause,
+                                Usage.of(server).isStopped()
+                                        ? "the postmaster has been stopped by a signal"
+                                        : Sql.problem(e),
+                                before == null ? begun : before.attemptNanos());
+            }
+        } finally {
+            report(server, found);
+        }
+    }
+
+    private void report(OsProcess server, @Nullable Finding found) {
+        synchronized (this) {
+            running = false;
+            Finding before = finding;
+            if (!server.equals(postmaster) || (before == null && found == null)) {
+                return;
+            }
+            if (before != null && found != null && before.cause() == found.cause()) {
+                return;
+            }
+            // Another cause has a timeout of its own.
+            finding =
+                    before != null && found != null
+                            ? new Finding(found.cause(), found.detail(), attemptNanos)
+                            : found;
+        }
+        changes.tell();
+    }
+
+    /// Only positive evidence blames the server.
+    ///
+    /// @return null when it takes another attempt to tell
+    private static @Nullable Cause cause(
+            PostgresInstance site,
+            OsProcess server,
+            SQLException e,
+            @Nullable Sample before,
+            Sample now) {
+        String state = String.valueOf(e.getSQLState());
+        if (Sql.isStarting(e)) {
+            return null;
+        }
+        if (Sql.isFull(e)) {
+            return Cause.NO_FREE_CONNECTION;
+        }
+        if (state.startsWith("53") || String.valueOf(e.getMessage()).contains("could not fork")) {
+            return Cause.OVERLOADED;
+        }
+        // System, configuration file and internal errors end every login alike.
+        boolean broken = state.startsWith("58") || state.startsWith("F0") || state.startsWith("XX");
+        if (!broken && !isUnanswered(e)) {
+            return Cause.LOGIN_REFUSED;
+        }
+        Usage usage = Usage.of(server);
+        if (usage.isStopped()) {
+            return Cause.NOT_ACCEPTING;
+        }
+        if (before == null) {
+            return null;
+        }
+        boolean alive =
+                usage.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches();
+        if (!broken && alive && now.activity().workedSince(before.activity())) {
+            return Cause.OVERLOADED;
+        }
+        boolean othersConnect =
+                now.processes().stream()
+                        .anyMatch(p ->
+                                !before.processes().contains(p) && ServerProcesses.isSession(p));
+        if (othersConnect || (!broken && answersOverTcp(site))) {
+            return Cause.MONITORING_FAILS;
+        }
+        return !broken
+                        && alive
+                        && now.processes().stream().anyMatch(ServerProcesses::isAuthenticating)
+                ? Cause.LOGIN_REFUSED
+                : Cause.NOT_ACCEPTING;
+    }
+
+    /// The connection timed out, was refused by the kernel, or ended without a word.
+    private static boolean isUnanswered(SQLException e) {
+        return e.getCause() instanceof SocketTimeoutException
+                || e.getCause() instanceof SocketException
+                || e.getCause() instanceof EOFException
+                || String.valueOf(e.getMessage()).contains("timed out");
+    }
+
+    /// A socket file that was deleted keeps out the agent, but not the clients.
+    private static boolean answersOverTcp(PostgresInstance site) {
+        ServerAddress address = site.localAddress(false);
+        if (address.equals(site.local().address())) {
+            return false;
+        }
+        try (Connection _ =
+                Sql.open(site.target(address, site.settings.superuser, site.settings.database))) {
+            return true;
+        } catch (SQLException e) {
+            return !isUnanswered(e);
+        }
+    }
+}

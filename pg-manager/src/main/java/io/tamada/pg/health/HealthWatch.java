@@ -1,0 +1,123 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRuntimeState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers the [ServerHealth] after each look.
+public final class HealthWatch {
+
+    private final TimeSource time;
+    private final ServerRuntimeState memory;
+    private final MissingWalDetector supply;
+    private final Supplier<PostgresInstance> site;
+    private final ConnectionCheck connections;
+    private volatile @Nullable PostgresTask task;
+    private volatile @Nullable ProgressMeter meter;
+    private volatile ServerHealth health = ServerHealth.UNKNOWN;
+
+    public HealthWatch(
+            TimeSource time,
+            ServerRuntimeState memory,
+            MissingWalDetector supply,
+            Changes changes,
+            Supplier<PostgresInstance> site) {
+        this.time = time;
+        this.memory = memory;
+        this.supply = supply;
+        this.site = site;
+        connections = new ConnectionCheck(time, changes);
+    }
+
+    public ServerHealth health() {
+        return health;
+    }
+
+    public void taskBegins(PostgresTask begun) {
+        task = begun;
+        meter = null;
+        ServerHealth before = health;
+        health =
+                new ServerHealth(
+                        before.connections(),
+                        null,
+                        before.replicationError(),
+                        before.replayDelayed());
+    }
+
+    public void taskEnds() {
+        task = null;
+    }
+
+    public void update(LocalPostgres seen) {
+        health =
+                new ServerHealth(
+                        connectionFailure(seen),
+                        progress(seen),
+                        supply.error(),
+                        supply.isDelayed());
+    }
+
+    private ServerHealth.@Nullable ConnectionFailure connectionFailure(LocalPostgres seen) {
+        PostgresInstance now = site.get();
+        boolean unresponsive = seen instanceof LocalPostgres.Unresponsive;
+        Postmaster.Running server =
+                unresponsive || seen.running() != null ? now.postmaster.find() : null;
+        if (server == null || (memory.bootstrapping && !unresponsive)) {
+            connections.forget();
+            return null;
+        }
+        connections.check(
+                now, server.process(), memory.cluster, unresponsive || now.sql.usesWalSender());
+        ServerHealth.ConnectionFailure failure = connections.failure();
+        return failure == null && seen instanceof LocalPostgres.Unresponsive u
+                ? new ServerHealth.ConnectionFailure(
+                        Cause.MONITORING_FAILS, u.problem(), u.elapsed())
+                : failure;
+    }
+
+    private ServerHealth.@Nullable Progress progress(LocalPostgres seen) {
+        boolean stopping = seen instanceof LocalPostgres.Stopping;
+        boolean recovers =
+                seen instanceof LocalPostgres.Starting
+                        || (memory.bootstrapping && seen instanceof LocalPostgres.Standby);
+        if (task == null && !stopping && !recovers) {
+            meter = null;
+            return null;
+        }
+        ProgressMeter current = meter;
+        if (current == null) {
+            current = ProgressMeter.ofWork(time, this::workers);
+            meter = current;
+        }
+        List<String> programs = List.copyOf(site.get().runner.running().values());
+        return new ServerHealth.Progress(
+                programs.isEmpty() ? "PostgreSQL" : programs.getFirst(), current.stalled());
+    }
+
+    /// Sessions and WAL senders are left out: they may be busy while the work stands still.
+    private List<OsProcess> workers() {
+        PostgresInstance now = site.get();
+        List<OsProcess> workers =
+                new ArrayList<>(
+                        ServerProcesses.withDescendants(
+                                List.copyOf(now.runner.running().keySet())));
+        workers.addAll(ServerProcesses.startup(now));
+        // A promotion does not wait for a restart point.
+        if (!(task instanceof PostgresTask.Promote)) {
+            workers.addAll(ServerProcesses.checkpointer(now));
+        }
+        return workers;
+    }
+}

@@ -1,0 +1,68 @@
+package io.tamada.pg.health;
+
+import io.tamada.pg.process.OsProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/// The counters of one process, with those of the children that it has waited for. Source: proc(5).
+///
+/// @param ticks processor time, in hundredths of a second
+/// @param bytes read from and written to files
+record Usage(long ticks, long bytes, char state) {
+
+    static final Usage NONE = new Usage(0, 0, 'X');
+
+    /// False on a kernel without I/O accounting.
+    static final boolean COUNTS_BYTES = Files.isReadable(Path.of("/proc/self/io"));
+
+    /// [#NONE] for a process that has ended.
+    static Usage of(OsProcess process) {
+        String stat = read(process, "stat");
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+        if (fields.length < 15) {
+            return NONE;
+        }
+        long ticks = Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
+        return new Usage(ticks, sum(read(process, "io"), "rchar:", "wchar:"), fields[0].charAt(0));
+    }
+
+    /// How often the process has left the processor: it stays the same while the process never
+    /// runs.
+    static long switches(OsProcess process) {
+        return sum(
+                read(process, "status"), "voluntary_ctxt_switches:", "nonvoluntary_ctxt_switches:");
+    }
+
+    boolean waitsForDisk() {
+        return state == 'D';
+    }
+
+    boolean isRunnable() {
+        return state == 'R';
+    }
+
+    /// By a signal or a debugger.
+    boolean isStopped() {
+        return state == 'T' || state == 't';
+    }
+
+    private static long sum(String text, String first, String second) {
+        return text.lines()
+                .filter(line -> line.startsWith(first) || line.startsWith(second))
+                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
+                .sum();
+    }
+
+    private static String read(OsProcess process, String name) {
+        try {
+            return Files.readString(
+                    Path.of("/proc", Long.toString(process.pid()), name),
+                    StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

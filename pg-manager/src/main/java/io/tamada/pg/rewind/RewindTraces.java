@@ -1,0 +1,39 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+
+/// How far a `pg_rewind` got, from the modification times of the files.
+///
+/// It changes nothing until it has read all WAL. Then it copies the files that are no relations in
+/// the order of their paths, which starts with `base/1` and `global`. At the end it writes
+/// `backup_label` and then the control file.
+public final class RewindTraces {
+
+    private RewindTraces() {}
+
+    /// Whether a run that started at this time has changed the data without finishing.
+    public static boolean isPartial(DataDirectory data, FileTime started) throws IOException {
+        return (hasChanged(data.file("base/1"), started)
+                        || hasChanged(data.file("global"), started))
+                && !isComplete(data, started);
+    }
+
+    private static boolean hasChanged(Path directory, FileTime since) throws IOException {
+        for (Path file : DataDirectory.entries(directory)) {
+            // A running rewind may remove the file meanwhile; the time is 0 then.
+            if (file.toFile().lastModified() >= since.toMillis()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isComplete(DataDirectory data, FileTime started) {
+        long label = data.file("backup_label").toFile().lastModified();
+        return label >= started.toMillis()
+                && data.file("global/pg_control").toFile().lastModified() >= label;
+    }
+}

@@ -1,0 +1,61 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.health.SqlProbe;
+import io.tamada.pg.storage.DataDirectory;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/// What a server tells of its timelines to whoever may replicate from it.
+///
+/// @param systemId of its cluster
+/// @param timeline the one it is on
+/// @param history how it got there
+/// @param position how much WAL it has
+public record SourceHistory(
+        String systemId, Timeline timeline, TimelineHistory history, Lsn position) {
+
+    /// What `IDENTIFY_SYSTEM` answers.
+    public record Identity(String systemId, Timeline timeline, Lsn position) {
+
+        public static Identity of(Connection connection) throws SQLException {
+            try (Statement statement = connection.createStatement();
+                    ResultSet system = statement.executeQuery("IDENTIFY_SYSTEM")) {
+                if (!system.next()) {
+                    throw new SQLException("the server said nothing of its timeline");
+                }
+                return new Identity(
+                        String.valueOf(system.getString("systemid")),
+                        Timeline.of(system.getInt("timeline")),
+                        Lsn.parse(SqlProbe.text(system, "xlogpos")));
+            }
+        }
+    }
+
+    /// @param connection that takes replication commands
+    static SourceHistory read(Connection connection) throws SQLException {
+        Identity identity = Identity.of(connection);
+        try (Statement statement = connection.createStatement()) {
+            return new SourceHistory(
+                    identity.systemId(),
+                    identity.timeline(),
+                    history(statement, identity.timeline()),
+                    identity.position());
+        }
+    }
+
+    private static TimelineHistory history(Statement statement, Timeline timeline)
+            throws SQLException {
+        if (timeline.value() == 1) {
+            return TimelineHistory.EMPTY;
+        }
+        try (ResultSet rows = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
+            String content = rows.next() ? rows.getString(2) : null;
+            return content == null ? TimelineHistory.EMPTY : DataDirectory.parseHistory(content);
+        }
+    }
+}

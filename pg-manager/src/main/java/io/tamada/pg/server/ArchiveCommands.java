@@ -1,0 +1,149 @@
+package io.tamada.pg.server;
+
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.storage.ControlFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Archives and fetches WAL by the server's own commands while the server is down.
+public final class ArchiveCommands {
+
+    private static final System.Logger LOG = System.getLogger(ArchiveCommands.class.getName());
+    private static final Pattern READY =
+            Pattern.compile("([0-9A-F]{24}(\\.partial)?|[0-9A-F]{8}\\.history)\\.ready");
+
+    /// A history comes first: nobody else may have it, and without it a later recovery ends on the
+    /// timeline before.
+    private static final Comparator<Path> ORDER =
+            Comparator.comparing((Path file) -> !file.toString().contains(".history"))
+                    .thenComparing(Comparator.naturalOrder());
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
+
+    private final PostgresInstance site;
+
+    public ArchiveCommands(PostgresInstance site) {
+        this.site = site;
+    }
+
+    /// Sends what waits to the archive, before a rewind or a recovery makes it vanish.
+    public void archiveReady() throws InterruptedException {
+        String command = command();
+        String problem = command.isEmpty() ? null : archiveReady(command);
+        if (problem != null) {
+            LOG.log(System.Logger.Level.WARNING, problem);
+        }
+    }
+
+    /// Archives everything up to the shutdown checkpoint of the stopped server. PostgreSQL leaves
+    /// the segment of that record out, and a cluster fed from the archive would be promoted before
+    /// it.
+    ///
+    /// @return null when it is archived or nothing is, else the reason
+    @Nullable String archiveShutdownCheckpoint() throws IOException, InterruptedException {
+        if (!isOn()) {
+            return null;
+        }
+        String command = command();
+        if (command.isEmpty()) {
+            return site.configured("archive_library").isEmpty()
+                    ? null
+                    : "the agent can't run archive_library";
+        }
+        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        String segment =
+                control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
+        if (control == null || segment == null || control.control().shutdown() == null) {
+            return "PostgreSQL has written no shutdown checkpoint";
+        }
+        // The segment must never be continued on this timeline.
+        site.files.markStandby(site.version());
+        String problem = archiveReady(command);
+        return problem != null ? problem : archive(command, segment);
+    }
+
+    private boolean isOn() throws InterruptedException {
+        return Set.of("on", "always").contains(site.configured("archive_mode"));
+    }
+
+    /// Empty when no command archives.
+    private String command() throws InterruptedException {
+        String command = isOn() ? site.configured("archive_command") : "";
+        return command.equals("(disabled)") ? "" : command;
+    }
+
+    private @Nullable String archiveReady(String command) throws InterruptedException {
+        try (Stream<Path> files = Files.list(status())) {
+            List<Path> ready =
+                    files.filter(f -> READY.matcher(f.getFileName().toString()).matches())
+                            .sorted(ORDER)
+                            .toList();
+            for (Path file : ready) {
+                String problem =
+                        archive(command, file.getFileName().toString().replace(".ready", ""));
+                if (problem != null) {
+                    return problem;
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            return "WAL could not be archived: " + e;
+        }
+    }
+
+    /// The output of the command stays out of the answer, which is published and may hold no
+    /// secret.
+    private @Nullable String archive(String command, String wal)
+            throws IOException, InterruptedException {
+        CommandResult result = execute(command, wal, site.settings.startTimeout);
+        if (!result.succeeded()) {
+            return new CommandResult(result.exitCode(), "", "")
+                    .problem("archive_command for " + wal);
+        }
+        Files.write(status().resolve(wal + ".done"), new byte[0]);
+        Files.deleteIfExists(status().resolve(wal + ".ready"));
+        return null;
+    }
+
+    private Path status() {
+        return site.data.walDirectory().resolve("archive_status");
+    }
+
+    public boolean restore(String command, String wal) throws InterruptedException {
+        return execute(command, wal, CommandRunner.UNLIMITED).succeeded();
+    }
+
+    private CommandResult execute(String command, String wal, Duration timeout)
+            throws InterruptedException {
+        String line = fill(command, wal, site.data.walDirectory().resolve(wal).toString());
+        return site.runner.run(Command.of("/bin/sh", "-c", line).in(site.data.root()), timeout);
+    }
+
+    /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.
+    public static String fill(String command, String wal, String path) {
+        StringBuilder line = new StringBuilder();
+        Matcher m = PLACEHOLDER.matcher(command);
+        while (m.find()) {
+            String value =
+                    switch (m.group(1)) {
+                        case "p" -> path;
+                        case "f" -> wal;
+                        case "r" -> "000000010000000000000001";
+                        default -> "%";
+                    };
+            m.appendReplacement(line, Matcher.quoteReplacement(value));
+        }
+        return m.appendTail(line).toString();
+    }
+}

@@ -1,0 +1,128 @@
+package io.tamada.pg.server;
+
+import io.tamada.pg.storage.AtomicFile;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The file with the server's own output: what a start that failed had to say, and without
+/// `logging_collector` its whole log.
+public final class ServerLog {
+
+    private static final System.Logger LOG = System.getLogger(ServerLog.class.getName());
+    private static final long ROTATE_BYTES = 32L << 20;
+    private static final int TAIL_BYTES = 16 * 1024;
+
+    private static final Pattern REPLICATION_ERROR =
+            Pattern.compile(
+                    "could not (start WAL streaming|connect to the primary server|receive data from WAL stream).*");
+
+    private final Path file;
+    private final long start;
+
+    private ServerLog(Path file, long start) {
+        this.file = file;
+        this.start = start;
+    }
+
+    /// From here on. A file that has grown large is moved aside once.
+    static ServerLog openAt(Path file) throws IOException {
+        if (Files.exists(file) && Files.size(file) > ROTATE_BYTES) {
+            Files.move(file, older(file), StandardCopyOption.REPLACE_EXISTING);
+        }
+        if (!Files.exists(file)) {
+            AtomicFile.write(file, "", AtomicFile.OWNER_ONLY);
+        }
+        return new ServerLog(file, Files.size(file));
+    }
+
+    /// Keeps it from filling the disk while the server runs. The server goes on at the beginning of
+    /// the same file; what it wrote last is kept beside it, but for lines that come meanwhile.
+    public static void bound(Path file) {
+        try {
+            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                    || Files.size(file) <= ROTATE_BYTES) {
+                return;
+            }
+            Files.deleteIfExists(older(file));
+            try (FileChannel log =
+                            FileChannel.open(
+                                    file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                    FileChannel kept =
+                            FileChannel.open(
+                                    older(file),
+                                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                                    PosixFilePermissions.asFileAttribute(AtomicFile.OWNER_ONLY))) {
+                long end = log.size();
+                long at = end - ROTATE_BYTES;
+                long copied = 1;
+                // None when somebody else has just made it smaller.
+                while (at < end && copied > 0) {
+                    copied = log.transferTo(at, end - at, kept);
+                    at += copied;
+                }
+                log.truncate(0);
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} grows and can''t be made smaller: {1}",
+                    file,
+                    e.toString());
+        }
+    }
+
+    private static Path older(Path file) {
+        return file.resolveSibling(file.getFileName() + ".1");
+    }
+
+    /// The lines since then that tell why the server ended; empty when it said nothing.
+    String complaint() {
+        List<String> lines = tail().lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
+        List<String> serious =
+                lines.stream()
+                        .filter(l ->
+                                l.contains("FATAL:")
+                                        || l.contains("PANIC:")
+                                        || l.contains("HINT:")
+                                        || l.contains("could not"))
+                        .toList();
+        List<String> chosen = serious.isEmpty() ? lines : serious;
+        return String.join(" | ", chosen.subList(Math.max(0, chosen.size() - 4), chosen.size()));
+    }
+
+    /// The latest complaint of the WAL receiver; null when this file has none, as with
+    /// `logging_collector`.
+    public static @Nullable String lastReplicationError(Path file) {
+        Matcher m = REPLICATION_ERROR.matcher(new ServerLog(file, 0).tail());
+        return m.results().map(MatchResult::group).reduce((_, later) -> later).orElse(null);
+    }
+
+    private String tail() {
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+            long from = Math.max(start, in.length() - TAIL_BYTES);
+            if (from >= in.length()) {
+                return "";
+            }
+            in.seek(from);
+            byte[] bytes = new byte[(int) (in.length() - from)];
+            in.readFully(bytes);
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.tamada.pg.slot;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Upstream;
+import io.tamada.pg.bootstrap.SourceCheck;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.health.SqlProbe;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.AtomicFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Carries logical replication slots from the leader to this standby: their state files, while the
+/// server is down.
+public final class LogicalSlotCopy {
+
+    private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
+
+    /// @param states slot name to the content of its state file
+    /// @param oldest the oldest WAL position that one of them needs; null without states
+    public record Fetched(
+            Map<String, byte[]> states, @Nullable Lsn oldest, @Nullable String problem) {}
+
+    public Fetched fetch(PostgresInstance site, Upstream leader, Set<String> names) {
+        ServerAddress address = RecoverySettings.address(leader, site.settings);
+        Map<String, byte[]> states = new HashMap<>();
+        String list =
+                names.stream()
+                        .filter(name -> NAME.matcher(name).matches())
+                        .map(Sql::literal)
+                        .collect(Collectors.joining(", "));
+        if (address == null || list.isEmpty()) {
+            return new Fetched(states, null, "there is no leader to copy slots from");
+        }
+        // Those that PostgreSQL carries by itself are left to it.
+        String others = site.data.version().atLeast(170_000) ? " AND NOT failover" : "";
+        String sql =
+                "SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state') AS state,"
+                        + " restart_lsn::text AS needs"
+                        + " FROM pg_replication_slots WHERE NOT pg_is_in_recovery() AND slot_type = 'logical'"
+                        + " AND NOT temporary AND slot_name IN ("
+                        + list
+                        + ")"
+                        + others;
+        try (Connection connection = Sql.open(SourceCheck.target(site, address));
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            Lsn oldest = null;
+            while (rows.next()) {
+                Lsn needed = SqlProbe.lsn(rows, "needs");
+                if (needed != null) {
+                    states.put(rows.getString("slot_name"), rows.getBytes("state"));
+                    oldest = oldest == null || needed.isBefore(oldest) ? needed : oldest;
+                }
+            }
+            return new Fetched(states, oldest, null);
+        } catch (SQLException e) {
+            return new Fetched(
+                    states,
+                    null,
+                    "slots can't be read from " + address.urlForm() + ": " + Sql.problem(e));
+        }
+    }
+
+    /// Null when all are in place, else why not.
+    public @Nullable String install(PostgresInstance site, Map<String, byte[]> states, SlotWal wal)
+            throws InterruptedException {
+        Path slots = site.data.file("pg_replslot");
+        try {
+            // The shutdown has made a restart point, which removes old WAL.
+            wal.download();
+            wal.install();
+            for (Map.Entry<String, byte[]> e : states.entrySet()) {
+                install(slots, e.getKey(), e.getValue());
+            }
+            AtomicFile.sync(slots);
+            return null;
+        } catch (IOException | SQLException e) {
+            return "the slots can't be installed: " + e;
+        }
+    }
+
+    private static void install(Path slots, String name, byte[] state) throws IOException {
+        var permissions =
+                PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(slots));
+        Path temporary = slots.resolve(name + ".tmp");
+        Files.deleteIfExists(temporary.resolve("state"));
+        Files.deleteIfExists(temporary);
+        Files.createDirectory(temporary, permissions);
+        Path file = temporary.resolve("state");
+        Files.write(file, state);
+        Files.setPosixFilePermissions(file, AtomicFile.permissionsIn(slots));
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        AtomicFile.sync(temporary);
+        Path target = slots.resolve(name);
+        Files.deleteIfExists(target.resolve("state"));
+        Files.deleteIfExists(target);
+        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

@@ -1,0 +1,159 @@
+package io.tamada.pg.slot;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.pg.bootstrap.SourceCheck;
+import io.tamada.pg.server.Binaries;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalSegment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Fetches the WAL that a copied logical slot needs and the standby does not have: its consumer may
+/// be further behind than the base backup.
+///
+/// The files get their names only while the server is down. A running server would remove them,
+/// since no slot holds them yet.
+public final class SlotWal implements AutoCloseable {
+
+    private static final String SUFFIX = ".slot-copy";
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final PostgresInstance site;
+    private final ServerAddress source;
+    private final Lsn from;
+    private final Path directory;
+
+    public SlotWal(PostgresInstance site, ServerAddress source, Lsn from) {
+        this.site = site;
+        this.source = source;
+        this.from = from;
+        directory = site.data.walDirectory();
+    }
+
+    /// Downloads what is missing now. A second call adds what the server has removed meanwhile.
+    public void download() throws IOException, SQLException, InterruptedException {
+        try (Connection connection =
+                Sql.open(SourceCheck.target(site, source).patient(READ_TIMEOUT))) {
+            Map<String, WalSegment> missing = missing(connection);
+            long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
+            if (bytes > directory.toFile().getUsableSpace() / 2) {
+                throw new IOException(
+                        "%d MB are more than half of the free space in %s"
+                                .formatted(bytes >> 20, directory));
+            }
+            for (Map.Entry<String, WalSegment> file : missing.entrySet()) {
+                download(connection, file.getKey(), file.getValue().size());
+            }
+        }
+    }
+
+    /// From the standby's last restart point on it has everything, or will receive it.
+    private Map<String, WalSegment> missing(Connection connection)
+            throws IOException, SQLException, InterruptedException {
+        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        if (control == null) {
+            throw new IOException("the control file can't be read");
+        }
+        Lsn redo =
+                Lsn.parse(
+                        control.values().getOrDefault("Latest checkpoint's REDO location", "0/0"));
+        String names =
+                Sql.one(
+                        connection,
+                        "SELECT string_agg(name, ',') FROM pg_ls_dir('pg_wal', false, false) name");
+        Map<String, WalSegment> missing = new TreeMap<>();
+        for (String name : String.valueOf(names).split(",", -1)) {
+            WalSegment segment = WalSegment.parse(name, control.segmentSize());
+            boolean needed =
+                    segment != null && segment.end().isAfter(from) && !segment.end().isAfter(redo);
+            if (needed
+                    && !Files.exists(directory.resolve(name))
+                    && staged(name).toFile().length() != control.segmentSize()) {
+                missing.put(name, Objects.requireNonNull(segment));
+            }
+        }
+        return missing;
+    }
+
+    private void download(Connection connection, String name, long size)
+            throws IOException, SQLException {
+        Set<StandardOpenOption> options =
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try (FileChannel file =
+                        FileChannel.open(
+                                staged(name),
+                                options,
+                                PosixFilePermissions.asFileAttribute(
+                                        AtomicFile.permissionsIn(site.data.root())));
+                Statement statement = connection.createStatement()) {
+            for (long offset = 0; offset < size; offset += CHUNK_BYTES) {
+                String read =
+                        String.format(
+                                Locale.ROOT,
+                                "SELECT pg_read_binary_file('pg_wal/%s', %d, %d, false)",
+                                name,
+                                offset,
+                                CHUNK_BYTES);
+                try (ResultSet rows = statement.executeQuery(read)) {
+                    rows.next();
+                    ByteBuffer chunk = ByteBuffer.wrap(rows.getBytes(1));
+                    while (chunk.hasRemaining()) {
+                        file.write(chunk);
+                    }
+                }
+            }
+            file.force(true);
+        }
+    }
+
+    private Path staged(String name) {
+        return directory.resolve(name + SUFFIX);
+    }
+
+    /// Puts the files in place, marked as archived: that is the leader's job.
+    void install() throws IOException {
+        for (Path file : stagedFiles()) {
+            String name = file.getFileName().toString().replace(SUFFIX, "");
+            Files.write(directory.resolve("archive_status").resolve(name + ".done"), new byte[0]);
+            Files.move(file, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        }
+        AtomicFile.sync(directory);
+    }
+
+    private List<Path> stagedFiles() throws IOException {
+        return DataDirectory.entries(directory).stream()
+                .filter(file -> file.toString().endsWith(SUFFIX))
+                .toList();
+    }
+
+    /// Deletes what was not installed.
+    @Override
+    public void close() throws IOException {
+        for (Path file : stagedFiles()) {
+            Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// Replication slots.
+@NullMarked
+package io.tamada.pg.slot;
+
+import org.jspecify.annotations.NullMarked;

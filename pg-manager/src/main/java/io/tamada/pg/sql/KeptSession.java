@@ -1,0 +1,173 @@
+package io.tamada.pg.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// The agent's one long-lived session on the local server. Monitoring, reconfiguration, slot
+/// maintenance and promotion run over it, so they go on when no connection is free or the password
+/// has changed.
+///
+/// One statement is in flight at a time, on a thread of its own. A caller that stops waiting leaves
+/// the session open, and the server ends the statement by its `statement_timeout`.
+public final class KeptSession implements AutoCloseable {
+
+    private static final Duration WAIT = Duration.ofSeconds(3);
+
+    /// A backend that has ignored its statement timeout for this long is given up.
+    private static final int NETWORK_TIMEOUT_MILLIS = 10_000;
+
+    private static final String NO_IDLE_TIMEOUT =
+            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
+
+    public interface Opener {
+        Connection open(Sql.Replication kind) throws SQLException;
+    }
+
+    /// Statements that may be repeated when the session turns out to have ended.
+    public interface Work<T extends @Nullable Object> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    private final Opener opener;
+    private final Semaphore turn = new Semaphore(1, true);
+    private volatile @Nullable Connection connection;
+    private volatile boolean usesWalSender;
+    private volatile boolean closed;
+
+    public KeptSession(Opener opener) {
+        this.opener = opener;
+    }
+
+    /// The first column of the first row; null when there is none.
+    public @Nullable String one(String sql) throws SQLException {
+        return call(open -> Optional.ofNullable(Sql.one(open, sql))).orElse(null);
+    }
+
+    public void execute(String sql) throws SQLException {
+        call(open -> {
+            Sql.execute(open, sql);
+            return true;
+        });
+    }
+
+    public <T> T call(Work<T> work) throws SQLException {
+        return call(WAIT, work);
+    }
+
+    /// An interrupt ends the wait with an exception and stays set.
+    public <T> T call(Duration atMost, Work<T> work) throws SQLException {
+        long end = System.nanoTime() + atMost.toNanos();
+        try {
+            if (!turn.tryAcquire(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new SQLTimeoutException("an earlier statement is still unanswered");
+            }
+            FutureTask<T> task =
+                    new FutureTask<>(() -> {
+                        try {
+                            return run(work);
+                        } finally {
+                            turn.release();
+                        }
+                    });
+            Thread.ofVirtual().name("kept-session").start(task);
+            return task.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new SQLTimeoutException("no answer in time", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof SQLException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private <T> T run(Work<T> work) throws SQLException {
+        Connection kept = connection;
+        if (kept != null) {
+            try {
+                return work.run(kept);
+            } catch (SQLException e) {
+                if (!hasEnded(kept, e)) {
+                    throw e;
+                }
+                drop();
+            }
+        }
+        Connection opened = open();
+        connection = opened;
+        if (closed) {
+            drop();
+        }
+        opened.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+        Sql.execute(opened, NO_IDLE_TIMEOUT);
+        return work.run(opened);
+    }
+
+    private static boolean hasEnded(Connection kept, SQLException e) throws SQLException {
+        String state = String.valueOf(e.getSQLState());
+        return kept.isClosed() || state.startsWith("08") || state.startsWith("57P");
+    }
+
+    /// Since PostgreSQL 12 a WAL sender does not count against `max_connections`, and it takes SQL.
+    private Connection open() throws SQLException {
+        usesWalSender = false;
+        try {
+            return opener.open(Sql.Replication.NO);
+        } catch (SQLException e) {
+            if (!Sql.isFull(e)) {
+                throw e;
+            }
+            try {
+                Connection sender = opener.open(Sql.Replication.DATABASE);
+                usesWalSender = true;
+                return sender;
+            } catch (SQLException second) {
+                e.addSuppressed(second);
+                throw e;
+            }
+        }
+    }
+
+    /// Whether the session occupies a WAL sender, because no ordinary connection was free.
+    public boolean usesWalSender() {
+        return usesWalSender;
+    }
+
+    /// An ordinary connection is free again, and a standby may need the WAL sender.
+    public void releaseWalSender() {
+        if (usesWalSender) {
+            drop();
+        }
+    }
+
+    /// Ends the session without waiting for the server. The next statement opens another.
+    public void drop() {
+        Connection open = connection;
+        connection = null;
+        usesWalSender = false;
+        Sql.abort(open);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        if (turn.tryAcquire()) {
+            // In an orderly way, or the server logs a lost connection.
+            Sql.closeQuietly(connection);
+            turn.release();
+        }
+        drop();
+    }
+}

@@ -1,0 +1,254 @@
+package io.tamada.pg.sql;
+
+import io.tamada.pg.Credentials;
+import io.tamada.pg.process.PemSocketFactory;
+import io.tamada.pg.process.UnixSocketFactory;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+
+/// Connections to PostgreSQL, each with limits on connecting, on every answer and on every
+/// statement.
+public final class Sql {
+
+    private static final Driver DRIVER = new Driver();
+
+    /// libpq's names of connection settings to the driver's.
+    private static final Map<String, String> DRIVER_NAMES =
+            Map.of(
+                    "sslmode", "sslmode",
+                    "sslcert", "sslcert",
+                    "sslkey", "sslkey",
+                    "sslrootcert", "sslrootcert",
+                    "gssencmode", "gssEncMode",
+                    "channel_binding", "channelBinding",
+                    "sslnegotiation", "sslNegotiation");
+
+    private Sql() {}
+
+    /// Where to, as whom, and how patiently.
+    ///
+    /// @param readWriteOnly of several hosts the one that accepts writes
+    /// @param statementTimeout zero for none
+    public record Target(
+            ServerAddress address,
+            String database,
+            Credentials role,
+            String applicationName,
+            Replication replication,
+            boolean readWriteOnly,
+            Duration answerTimeout,
+            Duration statementTimeout) {
+
+        public Target replicating(Replication value) {
+            return new Target(
+                    address,
+                    database,
+                    role,
+                    applicationName,
+                    value,
+                    readWriteOnly,
+                    answerTimeout,
+                    statementTimeout);
+        }
+
+        public Target into(String otherDatabase) {
+            return new Target(
+                    address,
+                    otherDatabase,
+                    role,
+                    applicationName,
+                    replication,
+                    readWriteOnly,
+                    answerTimeout,
+                    statementTimeout);
+        }
+
+        /// With all the time that the work may take.
+        public Target patient(Duration atMost) {
+            return new Target(
+                    address,
+                    database,
+                    role,
+                    applicationName,
+                    replication,
+                    readWriteOnly,
+                    atMost,
+                    Duration.ZERO);
+        }
+    }
+
+    public enum Replication {
+        NO,
+        /// Replication commands and nothing else; `pg_hba.conf` has lines of its own for it.
+        PHYSICAL,
+        /// Replication commands and SQL in a database.
+        DATABASE
+    }
+
+    public static Connection open(Target target) throws SQLException {
+        Properties p = new Properties();
+        p.setProperty("user", target.role().usernameOrSystemUser());
+        if (target.role().password() != null) {
+            p.setProperty("password", target.role().password().reveal());
+        }
+        if (target.role().sslPassword() != null) {
+            p.setProperty("sslpassword", target.role().sslPassword().reveal());
+        }
+        p.setProperty("gssEncMode", "disable");
+        target.role()
+                .tls()
+                .forEach((name, value) -> {
+                    String driverName = DRIVER_NAMES.get(name);
+                    if (driverName != null) {
+                        p.setProperty(driverName, value);
+                    }
+                });
+        String seconds =
+                Long.toString(Math.max(1, target.answerTimeout().plusMillis(999).toSeconds()));
+        String connectSeconds =
+                Long.toString(Math.clamp(target.answerTimeout().plusMillis(999).toSeconds(), 1, 5));
+        p.setProperty("connectTimeout", connectSeconds);
+        p.setProperty("loginTimeout", connectSeconds);
+        p.setProperty("socketTimeout", seconds);
+        p.setProperty("tcpKeepAlive", "true");
+        p.setProperty("ApplicationName", target.applicationName());
+        p.setProperty("preferQueryMode", "simple");
+        p.setProperty("assumeMinServerVersion", "10");
+        p.setProperty("logUnclosedConnections", "false");
+        if (target.readWriteOnly()) {
+            p.setProperty("targetServerType", "primary");
+        }
+        switch (target.replication()) {
+            case NO -> {}
+            case PHYSICAL -> p.setProperty("replication", "true");
+            case DATABASE -> p.setProperty("replication", "database");
+        }
+        if (target.replication() != Replication.PHYSICAL) {
+            p.setProperty(
+                    "options",
+                    "-c statement_timeout="
+                            + target.statementTimeout().toMillis()
+                            + " -c search_path=pg_catalog");
+        }
+        PemSocketFactory.useFor(p);
+        Connection connection = DRIVER.connect(url(target, p), p);
+        if (connection == null) {
+            throw new SQLException("not an address of PostgreSQL: " + target.address().urlForm());
+        }
+        return connection;
+    }
+
+    private static String url(Target target, Properties p) {
+        String database =
+                java.net.URLEncoder.encode(
+                        target.database(), java.nio.charset.StandardCharsets.UTF_8);
+        ServerAddress address = target.address();
+        if (address.host().startsWith("/")) {
+            p.setProperty("socketFactory", UnixSocketFactory.class.getName());
+            p.setProperty("socketFactoryArg", address.host() + "/.s.PGSQL." + address.firstPort());
+            p.setProperty("sslmode", "disable");
+            p.setProperty("sslNegotiation", "postgres");
+            return "jdbc:postgresql://localhost:" + address.firstPort() + "/" + database;
+        }
+        List<String> parts = new ArrayList<>();
+        String[] ports = address.port().split(",", -1);
+        for (int i = 0; i < address.hosts().size(); i++) {
+            parts.add(
+                    new ServerAddress(address.hosts().get(i), ports[Math.min(i, ports.length - 1)])
+                            .urlForm());
+        }
+        return "jdbc:postgresql://" + String.join(",", parts) + "/" + database;
+    }
+
+    public static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(forServer(connection, sql));
+        }
+    }
+
+    /// The first column of the first row; null when there is none.
+    public static @Nullable String one(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(forServer(connection, sql))) {
+            return rows.next() ? rows.getString(1) : null;
+        }
+    }
+
+    private static String forServer(Connection connection, String sql) throws SQLException {
+        // Known from the start of the connection: no question to the server.
+        return OldNames.in(connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
+    }
+
+    public static void closeQuietly(@Nullable Connection connection) {
+        if (connection != null) {
+            try {
+                connection.close();
+            } catch (SQLException e) {
+                // It is gone either way.
+            }
+        }
+    }
+
+    /// Closes a connection without waiting for the server.
+    public static void abort(@Nullable Connection connection) {
+        if (connection != null) {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException e) {
+                // It is gone either way.
+            }
+        }
+    }
+
+    /// The postmaster lives, and takes no connections yet or any more.
+    public static boolean isStarting(SQLException e) {
+        return "57P03".equals(e.getSQLState());
+    }
+
+    /// All connection slots are in use.
+    public static boolean isFull(SQLException e) {
+        return "53300".equals(e.getSQLState());
+    }
+
+    /// The server rejects the login, or asks for a password that is not configured.
+    public static boolean isLoginRefused(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        return state.startsWith("28") || state.equals("08004");
+    }
+
+    public static String literal(String text) {
+        String quoted = "'" + text.replace("'", "''") + "'";
+        return text.indexOf('\\') < 0 ? quoted : " E" + quoted.replace("\\", "\\\\");
+    }
+
+    public static String identifier(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+
+    /// One line about what went wrong, in the server's words.
+    public static String problem(SQLException e) {
+        String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof InvocationTargetException failed
+                    && failed.getCause() instanceof IOException unusable) {
+                return "the TLS files can't be used: " + unusable.getMessage();
+            }
+        }
+        String state = e.getSQLState();
+        return state == null || state.startsWith("08")
+                ? message
+                : message + String.format(Locale.ROOT, " (SQLSTATE %s)", state);
+    }
+}

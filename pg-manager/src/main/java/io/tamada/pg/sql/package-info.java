@@ -1,0 +1,5 @@
+/// Connections and logins.
+@NullMarked
+package io.tamada.pg.sql;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.tamada.pg.storage;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// Identifies a data directory on a running machine, by values that no copy of it shares.
+public final class DataLocation {
+
+    private static final String BOOT_ID = readBootId();
+
+    private DataLocation() {}
+
+    /// Differs on every machine and after every boot; empty where the kernel does not provide it.
+    static String bootId() {
+        return BOOT_ID;
+    }
+
+    /// The directory itself, and its place in the nearest parent that exists. The first survives a
+    /// new container around the volume, the second the removal of the directory.
+    public static Set<String> of(Path root) {
+        Path parent = root.getParent();
+        while (parent != null && !Files.exists(parent)) {
+            parent = parent.getParent();
+        }
+        Set<String> ids = new HashSet<>();
+        for (Path existing : Stream.of(root, parent).filter(Objects::nonNull).toList()) {
+            try {
+                Map<String, Object> file = Files.readAttributes(existing, "unix:dev,ino");
+                String place =
+                        "%s %s %s %s"
+                                .formatted(
+                                        BOOT_ID,
+                                        file.get("dev"),
+                                        file.get("ino"),
+                                        existing.relativize(root));
+                ids.add(
+                        Long.toHexString(
+                                UUID.nameUUIDFromBytes(place.getBytes(StandardCharsets.UTF_8))
+                                        .getLeastSignificantBits()));
+            } catch (IOException e) {
+                // It does not exist yet.
+            }
+        }
+        return ids;
+    }
+
+    private static String readBootId() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.tamada.pg.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The only code that deletes or moves a data directory. Outside the directory it touches only what
+/// the [Intent] covers: a link in the data proves nothing, since a copy may point at its source.
+public final class DataRemoval {
+
+    private static final System.Logger LOG = System.getLogger(DataRemoval.class.getName());
+
+    /// Failed bootstraps that are kept before no further one is started.
+    private static final int FAILED_MAX = 5;
+
+    private DataRemoval() {}
+
+    /// Deletes the content. The directories themselves stay, because they may be mount points.
+    public static void delete(DataDirectory data, Intent intent, String why) throws IOException {
+        if (!data.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Deleting the content of the data directory {0}: {1}",
+                    data.root(),
+                    why);
+        }
+        // First, so that what an interruption leaves can't be started.
+        if (Files.deleteIfExists(data.file("global/pg_control"))) {
+            AtomicFile.sync(data.file("global"));
+        }
+        for (Path directory : intent.walDirectories()) {
+            deleteContent(directory);
+        }
+        for (Path location : intent.tablespaces()) {
+            for (Path entry : covered(location, intent)) {
+                deleteTree(entry);
+            }
+        }
+        deleteContent(data.root());
+    }
+
+    private static List<Path> covered(Path location, Intent intent) throws IOException {
+        return DataDirectory.entries(location).stream().filter(intent::coversInTablespace).toList();
+    }
+
+    static void deleteContent(Path directory) throws IOException {
+        for (Path entry : DataDirectory.entries(directory)) {
+            deleteTree(entry);
+        }
+    }
+
+    /// Follows no link.
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            deleteContent(path);
+            if (Files.exists(path.resolve("lost+found"))) {
+                return;
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    /// Why no further bootstrap may start; null while there is a name for its failure.
+    public static @Nullable String tooManyFailures(DataDirectory data) {
+        Path last = failed(data.root(), FAILED_MAX);
+        return Files.exists(last)
+                ? "%d failed bootstraps are kept, up to %s: delete them to allow another attempt"
+                        .formatted(FAILED_MAX, last)
+                : null;
+    }
+
+    /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.
+    public static void moveAside(DataDirectory data, Intent intent) throws IOException {
+        Map<Path, Path> moved = new HashMap<>();
+        Map<String, Path> links = data.links();
+        if (data.isEmpty()) {
+            return;
+        }
+        Path aside = Files.move(data.root(), freeName(data.root()));
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Moved the data of the failed bootstrap to {0}",
+                aside);
+        for (Path directory : intent.walDirectories()) {
+            moved.put(directory, moveEntries(directory, DataDirectory.entries(directory)));
+        }
+        for (Path location : intent.tablespaces()) {
+            moved.put(location, moveEntries(location, covered(location, intent)));
+        }
+        for (Map.Entry<String, Path> link : links.entrySet()) {
+            Path target = moved.get(link.getValue());
+            if (target == null) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} is left in place: it may belong to other data. Empty it if the next bootstrap needs it",
+                        link.getValue());
+            } else {
+                Files.delete(aside.resolve(link.getKey()));
+                Files.createSymbolicLink(aside.resolve(link.getKey()), target);
+            }
+        }
+    }
+
+    /// @return where the entries are now
+    private static Path moveEntries(Path directory, List<Path> entries) throws IOException {
+        if (entries.isEmpty()) {
+            return directory;
+        }
+        Path aside =
+                Files.createDirectory(
+                        freeName(directory),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+        for (Path entry : entries) {
+            Files.move(entry, aside.resolve(entry.getFileName()));
+        }
+        return aside;
+    }
+
+    private static Path freeName(Path directory) {
+        int number = 1;
+        while (Files.exists(failed(directory, number), LinkOption.NOFOLLOW_LINKS)) {
+            number++;
+        }
+        return failed(directory, number);
+    }
+
+    private static Path failed(Path directory, int number) {
+        return directory.resolveSibling(
+                directory.getFileName() + ".failed" + (number == 1 ? "" : "." + number));
+    }
+}

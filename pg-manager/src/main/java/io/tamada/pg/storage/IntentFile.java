@@ -1,0 +1,159 @@
+package io.tamada.pg.storage;
+
+import io.tamada.pg.rewind.RewindTraces;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps an [Intent] on disk, so that it survives a crash of the agent or the machine.
+///
+/// The file is `DATA_DIR.intent`: the tools need the directory itself empty. Where the parent is
+/// not writable, it is beside the password file.
+public final class IntentFile {
+
+    private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
+
+    private final DataDirectory data;
+    private final List<Path> places;
+
+    public IntentFile(DataDirectory data, Path pgpass) {
+        this.data = data;
+        Path root = data.root();
+        String unique =
+                UUID.nameUUIDFromBytes(root.toString().getBytes(StandardCharsets.UTF_8)).toString();
+        places =
+                List.of(
+                        root.resolveSibling(root.getFileName() + ".intent"),
+                        pgpass.resolveSibling("tamada-" + unique + ".intent"));
+    }
+
+    /// Returns when the record is durable.
+    ///
+    /// @throws IOException when neither place can be written: the work must not start then
+    public void write(Intent intent) throws IOException {
+        Properties p = new Properties();
+        p.setProperty("operation", intent.kind().name());
+        p.setProperty("version", intent.version());
+        p.setProperty("timeline", Integer.toString(intent.timeline()));
+        p.setProperty("inode", inode());
+        p.setProperty("boot", DataLocation.bootId());
+        intent.walDirectories().forEach(path -> p.setProperty("wal." + p.size(), path.toString()));
+        intent.tablespaces()
+                .forEach(path -> p.setProperty("tablespace." + p.size(), path.toString()));
+        intent.links().forEach((name, path) -> p.setProperty("link." + name, path.toString()));
+        StringWriter text = new StringWriter();
+        p.store(
+                text,
+                "Work of Tamada on "
+                        + data.root()
+                        + ". Delete this file if you replace that data by hand.");
+        try {
+            write(places.getFirst(), text.toString());
+        } catch (IOException e) {
+            write(places.getLast(), text.toString());
+        }
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        boolean _ = AtomicFile.write(file, text, AtomicFile.OWNER_ONLY);
+    }
+
+    public void delete() throws IOException {
+        for (Path file : places) {
+            if (isOurs(file) && Files.deleteIfExists(file)) {
+                AtomicFile.sync(file.resolveSibling("."));
+            }
+        }
+    }
+
+    /// The recorded intent; null when there is none, or when it no longer describes the directory.
+    public @Nullable Intent read() {
+        for (Path file : places) {
+            try {
+                if (isOurs(file)) {
+                    return read(file);
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.log(System.Logger.Level.WARNING, "{0} is ignored: {1}", file, e.toString());
+            }
+        }
+        return null;
+    }
+
+    /// The recorded kind of work; [Intent.Kind#NONE] without a record.
+    public Intent.Kind kind() {
+        Intent intent = read();
+        return intent == null ? Intent.Kind.NONE : intent.kind();
+    }
+
+    /// The directory may be shared with other users, and their files authorize nothing.
+    private static boolean isOurs(Path file) throws IOException {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                && Files.getAttribute(file, "unix:uid")
+                        .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+    }
+
+    private @Nullable Intent read(Path file) throws IOException {
+        Properties p = new Properties();
+        p.load(new StringReader(Files.readString(file)));
+        Intent intent =
+                new Intent(
+                        Intent.Kind.valueOf(p.getProperty("operation", "")),
+                        p.getProperty("version", ""),
+                        Set.copyOf(paths(p, "wal.").values()),
+                        Set.copyOf(paths(p, "tablespace.").values()),
+                        paths(p, "link."),
+                        Integer.parseInt(p.getProperty("timeline", "0")));
+        String inode = p.getProperty("inode", "");
+        boolean replaced = !inode.isEmpty() && !inode().isEmpty() && !inode.equals(inode());
+        boolean sameBoot = DataLocation.bootId().equals(p.getProperty("boot"));
+        return !replaced && stillApplies(intent.kind(), Files.getLastModifiedTime(file), sameBoot)
+                ? intent
+                : null;
+    }
+
+    /// Data on which somebody has started a server since is no longer a leftover.
+    private boolean stillApplies(Intent.Kind kind, FileTime recorded, boolean sameBoot)
+            throws IOException {
+        Path options = data.file("postmaster.opts");
+        boolean started =
+                Files.exists(options) && Files.getLastModifiedTime(options).compareTo(recorded) > 0;
+        return switch (kind) {
+            case NONE, CLONE, BOOTSTRAP -> !started;
+            case RECOVERY -> data.hasData();
+            // After a crash of the machine the files do not show what has reached the disk.
+            case REWIND ->
+                    !started
+                            && !data.isEmpty()
+                            && (!sameBoot || RewindTraces.isPartial(data, recorded));
+        };
+    }
+
+    private static Map<String, Path> paths(Properties p, String prefix) {
+        return p.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(prefix))
+                .collect(
+                        Collectors.toMap(
+                                name -> name.substring(prefix.length()),
+                                name -> Path.of(p.getProperty(name))));
+    }
+
+    private String inode() throws IOException {
+        return Files.exists(data.root())
+                ? Files.getAttribute(data.root(), "unix:ino").toString()
+                : "";
+    }
+}

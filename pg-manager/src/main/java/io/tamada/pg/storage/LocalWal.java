@@ -1,0 +1,77 @@
+package io.tamada.pg.storage;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+
+/// Whether a standby that makes no progress still has WAL of its own to replay.
+public final class LocalWal {
+
+    /// The startup process has a record and does not apply it yet.
+    private static final String HOLDS_BACK =
+            """
+            SELECT pg_is_wal_replay_paused() OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+              AND (wait_event ~ '^Recovery(ApplyDelay|Pause|Conflict)' OR wait_event_type IN ('Lock', 'BufferPin')))\
+            """;
+
+    /// The offset of `xlp_pageaddr` in a page header.
+    private static final int PAGE_ADDRESS = 8;
+
+    private LocalWal() {}
+
+    /// @param current the segment that it replays or waits for
+    public static boolean hasMoreToReplay(PostgresInstance site, WalSegment current) {
+        return hasNextSegment(site, current) || holdsBack(site);
+    }
+
+    private static boolean hasNextSegment(PostgresInstance site, WalSegment current) {
+        try {
+            return hasSegmentAt(site, current.start(), current.size())
+                    && hasSegmentAt(site, current.end(), current.size());
+        } catch (IOException e) {
+            // What can't be checked is not known to be missing.
+            return true;
+        }
+    }
+
+    private static boolean hasSegmentAt(PostgresInstance site, Lsn start, long size)
+            throws IOException {
+        for (Path file : DataDirectory.entries(site.data.walDirectory())) {
+            WalSegment segment = WalSegment.parse(file.getFileName().toString(), size);
+            if (segment != null && segment.start().equals(start) && isWritten(file, segment)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// A recycled file already has its future name, but still the page addresses of its past.
+    private static boolean isWritten(Path file, WalSegment segment) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            ByteBuffer header =
+                    ByteBuffer.wrap(in.readNBytes(PAGE_ADDRESS + Long.BYTES))
+                            .order(ByteOrder.nativeOrder());
+            return header.limit() == PAGE_ADDRESS + Long.BYTES
+                    && header.getLong(PAGE_ADDRESS) == segment.start().value();
+        }
+    }
+
+    public static boolean holdsBack(PostgresInstance site) {
+        try {
+            // PostgreSQL 9.6 does not show its startup process.
+            return site.data.version().atLeast(100_000)
+                    ? "t".equals(site.sql.one(HOLDS_BACK))
+                    : !site.files.recoverySetting("recovery_min_apply_delay").isEmpty();
+        } catch (SQLException e) {
+            // Before it is consistent, a server neither delays nor pauses.
+            return !Sql.isStarting(e);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.tamada.pg.storage;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// One file of the write-ahead log.
+///
+/// @param size of every segment of this cluster, in bytes
+public record WalSegment(Timeline timeline, Lsn start, long size) {
+
+    private static final Pattern NAME = Pattern.compile("(?!0{8})[0-7][0-9A-F]{23}");
+
+    /// @return null when the name is not that of a segment
+    public static @Nullable WalSegment parse(String name, long size) {
+        if (!NAME.matcher(name).matches()) {
+            return null;
+        }
+        long start =
+                (Long.parseLong(name, 8, 16, 16) << 32) + Long.parseLong(name, 16, 24, 16) * size;
+        return new WalSegment(Timeline.of(Integer.parseInt(name, 0, 8, 16)), Lsn.of(start), size);
+    }
+
+    public Lsn end() {
+        return start.plus(size);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.pg.rewind;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package io.tamada.pg.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.pg.process.OsProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What counts as a crash, whichever way a look and a task interleave.
+class ServerRuntimeStateTest {
+
+    private final ServerRuntimeState memory = new ServerRuntimeState();
+    private final Process program = start();
+    private final OsProcess server = Objects.requireNonNull(OsProcess.of(program.pid()));
+
+    private static Process start() {
+        try {
+            return new ProcessBuilder("sleep", "600").start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        program.destroyForcibly().waitFor();
+    }
+
+    @Test
+    void aServerThatEndsByItselfHasCrashed() throws Exception {
+        memory.seenUp(server);
+
+        end();
+
+        assertThat(memory.hasCrashed()).isTrue();
+    }
+
+    @Test
+    void oneThatWasToldToStopHasNotEvenWhenALookFoundItBefore() throws Exception {
+        memory.stops(server);
+        memory.seenUp(server);
+
+        end();
+
+        assertThat(memory.hasCrashed()).isFalse();
+    }
+
+    @Test
+    void oneThatWasStartedWhileALookFoundNothingHasNot() {
+        memory.seenUp(server);
+
+        assertThat(memory.hasCrashed()).isFalse();
+    }
+}

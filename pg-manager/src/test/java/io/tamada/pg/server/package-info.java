@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.pg.server;
+
+import org.jspecify.annotations.NullMarked;

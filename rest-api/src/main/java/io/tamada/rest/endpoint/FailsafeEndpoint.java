@@ -1,0 +1,134 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.port.PeerClient.Candidacy;
+import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What members say to each other while the store is silent.
+final class FailsafeEndpoint {
+
+    private static final long SECONDS_MAX = 1_000_000_000;
+
+    private final HaNode node;
+    private final int bytesMax;
+
+    FailsafeEndpoint(HaNode node, int bytesMax) {
+        this.node = node;
+        this.bytesMax = bytesMax;
+    }
+
+    /// Whose consent counts. The store keeps the list when the mode is switched off; nobody is
+    /// asked then.
+    Response get(Request request) {
+        HaStatus status = node.status();
+        ClusterView view = status.view();
+        if (status.settings().failsafe() == FailsafeMode.OFF
+                || view == null
+                || view.failsafe().value().isEmpty()) {
+            return Response.text(502, "Failsafe mode is off");
+        }
+        Map<String, String> result = new LinkedHashMap<>();
+        view.failsafe().value().members().forEach((name, url) -> result.put(name.value(), url));
+        return Response.json(200, result);
+    }
+
+    /// A primary asks whether it may go on.
+    Response post(Request request) {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body) -> {
+                FailsafePing ping = ping(body);
+                yield ping == null
+                        ? Response.text(
+                                400,
+                                "name, conn_url and api_url must be strings, slots a mapping of names to numbers")
+                        : answer(node.failsafe(ping));
+            }
+        };
+    }
+
+    /// A candidate asks for this member's vote.
+    Response put(Request request) {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body) -> {
+                MemberName name = name(body);
+                Duration lasts = seconds(body.get("ttl"));
+                yield name == null || lasts == null
+                        ? Response.text(400, "name must be a string, ttl a number of seconds")
+                        : answer(node.vote(new Candidacy(name, lasts)));
+            }
+        };
+    }
+
+    private static Response answer(HaNode.FailsafeReply reply) {
+        return switch (reply) {
+            case HaNode.FailsafeReply.Off() -> Response.text(502, "Failsafe mode is off");
+            case HaNode.FailsafeReply.Leading() -> Response.text(500, "Running as a leader");
+            case HaNode.FailsafeReply.Bound(String reason) -> Response.text(409, reason);
+            case HaNode.FailsafeReply.Accepted(Lsn position) -> {
+                Response accepted = Response.text(200, "Accepted");
+                yield position == null
+                        ? accepted
+                        : accepted.with("lsn", Long.toString(position.value()));
+            }
+        };
+    }
+
+    /// Null when something is missing or of the wrong kind.
+    private static @Nullable FailsafePing ping(Map<String, @Nullable Object> body) {
+        MemberName name = name(body);
+        if (name == null
+                || !(body.get("conn_url") instanceof String connUrl)
+                || !(body.get("api_url") instanceof String apiUrl)) {
+            return null;
+        }
+        Map<String, Lsn> slots = new LinkedHashMap<>();
+        switch (body.get("slots")) {
+            case null -> {}
+            case Map<?, ?> map -> {
+                for (Map.Entry<?, ?> e : map.entrySet()) {
+                    if (!(e.getValue() instanceof Long lsn) || lsn < 0) {
+                        return null;
+                    }
+                    slots.put(String.valueOf(e.getKey()), Lsn.of(lsn));
+                }
+            }
+            default -> {
+                return null;
+            }
+        }
+        return new FailsafePing(
+                name,
+                connUrl,
+                apiUrl,
+                slots,
+                seconds(body.get("ttl")),
+                Boolean.TRUE.equals(body.get("majority")));
+    }
+
+    private static @Nullable MemberName name(Map<String, @Nullable Object> body) {
+        return body.get("name") instanceof String name
+                        && !name.isBlank()
+                        && !name.equals(MemberName.RESERVED)
+                ? MemberName.of(name)
+                : null;
+    }
+
+    private static @Nullable Duration seconds(@Nullable Object value) {
+        return value instanceof Long seconds && seconds > 0 && seconds <= SECONDS_MAX
+                ? Duration.ofSeconds(seconds)
+                : null;
+    }
+}

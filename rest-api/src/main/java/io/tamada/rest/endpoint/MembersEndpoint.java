@@ -1,0 +1,116 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.time.Deadline;
+import io.tamada.rest.MemberRelay;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `/members/NAME/ACTION`: the same as asking that member itself for `/ACTION`.
+final class MembersEndpoint {
+
+    private static final Duration READ_PATIENCE = Duration.ofSeconds(3);
+
+    private final HaNode node;
+    private final Map<String, Endpoint> actions;
+    private final OperatorEndpoint operator;
+    private final int bytesMax;
+
+    /// @param actions what may be asked of others, as this member answers it: by method and action,
+    ///   as in `GET live`
+    MembersEndpoint(
+            HaNode node, Map<String, Endpoint> actions, OperatorEndpoint operator, int bytesMax) {
+        this.node = node;
+        this.actions = new TreeMap<>(actions);
+        this.operator = operator;
+        this.bytesMax = bytesMax;
+    }
+
+    Response answer(Request request) throws InterruptedException {
+        String method = Routes.isProbe(request.method()) ? "GET" : request.method();
+        List<String> parts = List.of(request.path().substring(1).split("/", -1));
+        Endpoint here = parts.size() == 3 ? actions.get(method + " " + parts.get(2)) : null;
+        if (here == null) {
+            return Response.text(
+                    404, "Must be /members/NAME/ACTION; possible: " + actions.keySet());
+        }
+        HaStatus status = node.status();
+        if (parts.get(1).equals(status.member().name().value())) {
+            return here.answer(request);
+        }
+        Peer peer = peer(status.view(), parts.get(1));
+        if (peer == null) {
+            return Response.text(404, "No member of that name publishes where it answers");
+        }
+        return node.peers() instanceof MemberRelay relay
+                ? relayed(relay, peer, method, "/" + parts.get(2), request)
+                : Response.text(501, "This member passes nothing on");
+    }
+
+    private static @Nullable Peer peer(@Nullable ClusterView view, String name) {
+        MemberStatus member =
+                view == null
+                        ? null
+                        : view.members().values().stream()
+                                .filter(m -> m.name().value().equals(name))
+                                .findFirst()
+                                .orElse(null);
+        return member == null || member.apiUrl() == null
+                ? null
+                : new Peer(MemberName.of(name), member.apiUrl());
+    }
+
+    private Response relayed(
+            MemberRelay relay, Peer peer, String method, String action, Request request)
+            throws InterruptedException {
+        boolean reads = method.equals("GET");
+        String body = null;
+        if (!reads) {
+            switch (request.body().read(bytesMax)) {
+                case Request.Read.Absent() -> {}
+                case Request.Read.Complete(String text) -> body = text;
+                case Request.Read.TooLong() -> {
+                    return Response.text(413, "The body is longer than " + bytesMax + " bytes");
+                }
+                case Request.Read.Broken(String problem) -> {
+                    return Response.text(400, "The body can't be read: " + problem);
+                }
+            }
+        }
+        Deadline by = Deadline.after(node.time(), reads ? READ_PATIENCE : operator.patience(null));
+        return switch (relay.forward(peer, method, action + query(request), body, by)) {
+            case MemberRelay.Reply.Answered(int status, String type, String text) ->
+                    Response.text(status, text).as(type);
+            case MemberRelay.Reply.Silent(String problem) ->
+                    Response.text(504, peer.name() + " did not answer: " + problem);
+        };
+    }
+
+    /// Without what this member has done itself.
+    private static String query(Request request) {
+        String query =
+                request.query().entrySet().stream()
+                        .filter(e -> !e.getKey().equals(Operations.ASYNC))
+                        .map(e -> encoded(e.getKey()) + "=" + encoded(e.getValue()))
+                        .sorted()
+                        .collect(Collectors.joining("&"));
+        return query.isEmpty() ? "" : "?" + query;
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

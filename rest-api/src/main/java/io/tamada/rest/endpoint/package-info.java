@@ -1,0 +1,5 @@
+/// The routes and what answers them.
+@NullMarked
+package io.tamada.rest.endpoint;
+
+import org.jspecify.annotations.NullMarked;

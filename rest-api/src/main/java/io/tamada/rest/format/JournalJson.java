@@ -1,0 +1,98 @@
+package io.tamada.rest.format;
+
+import io.tamada.dcs.ObservationCodec;
+import io.tamada.ha.JournalEntry;
+import io.tamada.ha.RecordedDecision;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The journal as JSON, oldest entry first. Pure.
+public final class JournalJson {
+
+    private static final ObservationCodec CODEC = ObservationCodec.writing();
+
+    private JournalJson() {}
+
+    /// Which entries are wanted: those after one edge and up to another.
+    public record Span(Edge since, Edge until) {
+
+        /// @return null for what is neither a sequence number nor a time
+        public static @Nullable Span parse(@Nullable String since, @Nullable String until) {
+            Edge from =
+                    since == null ? new Edge(-1, Instant.MIN) : Edge.parse(since, -1, Instant.MIN);
+            Edge to =
+                    until == null
+                            ? new Edge(Long.MAX_VALUE, Instant.MAX)
+                            : Edge.parse(until, Long.MAX_VALUE, Instant.MAX);
+            return from == null || to == null ? null : new Span(from, to);
+        }
+
+        boolean includes(JournalEntry entry) {
+            return entry.sequence() > since.sequence()
+                    && !entry.at().isBefore(since.at())
+                    && entry.sequence() <= until.sequence()
+                    && !entry.at().isAfter(until.at());
+        }
+    }
+
+    /// A sequence number or a time, the other one being far away.
+    record Edge(long sequence, Instant at) {
+
+        private static @Nullable Edge parse(String text, long farSequence, Instant farTime) {
+            try {
+                // A plus sign that was not escaped arrives as a space.
+                return text.chars().allMatch(c -> c >= '0' && c <= '9')
+                        ? new Edge(Long.parseLong(text), farTime)
+                        : new Edge(
+                                farSequence,
+                                OffsetDateTime.parse(text.replace(' ', '+')).toInstant());
+            } catch (NumberFormatException | DateTimeException e) {
+                return null;
+            }
+        }
+    }
+
+    /// @param most the newest of those that are wanted
+    public static List<Map<String, Object>> of(List<JournalEntry> entries, Span wanted, int most) {
+        return newest(entries.stream().filter(wanted::includes).toList(), most).stream()
+                .map(JournalJson::entry)
+                .toList();
+    }
+
+    private static <T> List<T> newest(List<T> all, int most) {
+        return all.subList(Math.max(0, all.size() - most), all.size());
+    }
+
+    /// With all that each was decided from.
+    public static List<Map<String, Object>> recorded(
+            List<RecordedDecision> decisions, Span wanted, int most) {
+        return newest(decisions.stream().filter(d -> wanted.includes(d.entry())).toList(), most)
+                .stream()
+                .map(JournalJson::recorded)
+                .toList();
+    }
+
+    private static Map<String, Object> recorded(RecordedDecision decision) {
+        Map<String, Object> result = entry(decision.entry());
+        result.put("observation", CODEC.observation(decision.seen()));
+        return result;
+    }
+
+    private static Map<String, Object> entry(JournalEntry entry) {
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("sequence", entry.sequence());
+        result.put("at", Timestamps.iso(entry.at()));
+        result.put("seen", entry.seen());
+        result.put("rule", entry.rule());
+        result.put("decision", entry.decision());
+        result.put("because", entry.because());
+        result.put("outcome", entry.outcome());
+        result.put("times", entry.times());
+        return result;
+    }
+}

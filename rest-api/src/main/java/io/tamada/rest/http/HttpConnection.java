@@ -1,0 +1,293 @@
+package io.tamada.rest.http;
+
+import io.tamada.rest.RestSettings;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+
+/// One client's connection: answers its requests in order, on a virtual thread of its own.
+///
+/// Between requests it is idle, and may be closed from another thread. Every transfer runs under
+/// the [TransferGuard].
+final class HttpConnection implements Runnable {
+
+    private static final Logger LOG = System.getLogger(HttpConnection.class.getName());
+
+    private static final long BUSY = Long.MAX_VALUE;
+
+    private static final long CLOSED = -1;
+
+    /// How much of a refused request is read before the connection is closed.
+    private static final int DISCARD_BYTES_MAX = 4 << 20;
+
+    /// A longer body is not copied behind its head to be sent in one packet.
+    private static final int ONE_WRITE_MAX = 16 * 1024;
+
+    private static final byte[] CONTINUE =
+            "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
+    private final HttpTransport listener;
+    private final TransferGuard guard;
+    private final Socket tcp;
+    private final InetSocketAddress client;
+    private final AtomicLong idleSince;
+
+    /// What requests travel over: [#tcp], or TLS over it.
+    private Socket socket;
+
+    private boolean certified;
+
+    HttpConnection(HttpTransport listener, TransferGuard guard, Socket tcp) {
+        this.listener = listener;
+        this.guard = guard;
+        this.tcp = tcp;
+        this.socket = tcp;
+        this.client = (InetSocketAddress) tcp.getRemoteSocketAddress();
+        this.idleSince = new AtomicLong(listener.nextTurn());
+    }
+
+    /// Lower for a connection that has been idle for longer; highest during a request.
+    long idleSince() {
+        return idleSince.get();
+    }
+
+    /// Closes the connection unless a request is in progress. May be called from any thread.
+    boolean closeIfIdle() {
+        long since = idleSince.get();
+        if (since == BUSY || !idleSince.compareAndSet(since, CLOSED)) {
+            return false;
+        }
+        abort();
+        return true;
+    }
+
+    /// Closes the connection at once. May be called from any thread.
+    void abort() {
+        try {
+            tcp.close();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "closing the connection from {0}: {1}", client, e);
+        }
+    }
+
+    @Override
+    public void run() {
+        try {
+            tcp.setTcpNoDelay(true);
+            tcp.setSoTimeout((int) HttpTransport.IDLE_MAX.toMillis());
+            SSLContext tls = listener.tls();
+            if (tls == null) {
+                serve(new HttpInput(tcp.getInputStream()));
+            } else {
+                serveTls(tls);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "connection from {0} ended: {1}", client, e);
+        } finally {
+            abort();
+        }
+    }
+
+    private void serve(HttpInput in) throws IOException {
+        boolean open = true;
+        while (open && in.await() && becomeBusy()) {
+            open = guard.guarded(() -> exchange(in)) && becomeIdle();
+        }
+    }
+
+    private boolean becomeIdle() {
+        idleSince.set(listener.nextTurn());
+        return !listener.isClosing();
+    }
+
+    private boolean becomeBusy() {
+        return idleSince.getAndSet(BUSY) != CLOSED;
+    }
+
+    /// TLS needs large buffers, so it begins only when the client has sent something.
+    private void serveTls(SSLContext context) throws IOException {
+        int first = tcp.getInputStream().read();
+        if (first < 0 || !becomeBusy()) {
+            return;
+        }
+        SSLSocket secure =
+                (SSLSocket)
+                        context.getSocketFactory()
+                                .createSocket(
+                                        tcp,
+                                        new ByteArrayInputStream(new byte[] {(byte) first}),
+                                        true);
+        socket = secure;
+        HttpInput in = new HttpInput(secure.getInputStream());
+        // The handshake and the first request are one transfer, so that silent clients are limited.
+        if (guard.guarded(() -> handshake(secure) && exchange(in)) && becomeIdle()) {
+            serve(in);
+        }
+    }
+
+    private boolean handshake(SSLSocket secure) throws IOException {
+        RestSettings.Tls settings = listener.settings().tls();
+        if (settings == null) {
+            return false;
+        }
+        SSLParameters parameters = secure.getSSLParameters();
+        if (!settings.ciphers().isEmpty()) {
+            parameters.setCipherSuites(settings.ciphers().toArray(String[]::new));
+        }
+        // Without cafile no authority is trusted, as in Patroni. The JDK would trust public ones.
+        boolean trusts = settings.cafile() != null;
+        switch (settings.verifyClient()) {
+            case NONE -> {}
+            case OPTIONAL -> parameters.setWantClientAuth(trusts);
+            case REQUIRED -> {
+                if (!trusts) {
+                    return false;
+                }
+                parameters.setNeedClientAuth(true);
+            }
+        }
+        secure.setSSLParameters(parameters);
+        secure.startHandshake();
+        try {
+            certified = secure.getSession().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException _) {
+            certified = false;
+        }
+        return true;
+    }
+
+    /// Reads one request and answers it.
+    ///
+    /// @return whether another one may follow
+    private boolean exchange(HttpInput in) throws IOException {
+        RequestHead head;
+        try {
+            head = RequestHead.read(in);
+        } catch (ProtocolException e) {
+            send(Response.text(400, "Malformed request: " + e.getMessage()), false, false);
+            return finish(in, true);
+        }
+        if (!guard.end()) {
+            return false;
+        }
+        RequestBody body = new RequestBody(head, in);
+        Response response = listener.answer(request(head, body));
+        guard.begin();
+        boolean keepAlive =
+                head.keepsAlive()
+                        && body.isConsumed()
+                        && response.stream() == null
+                        && listener.keepsAlive(client);
+        send(response, head.method().equals("HEAD"), keepAlive);
+        return keepAlive || finish(in, !body.isConsumed());
+    }
+
+    private Request request(RequestHead head, RequestBody body) {
+        Map<String, String> query;
+        try {
+            query = Request.query(head.query());
+        } catch (IllegalArgumentException _) {
+            query = Map.of();
+        }
+        return new Request(
+                head.method(),
+                head.path(),
+                query,
+                client.getAddress(),
+                head.header("authorization"),
+                certified,
+                new Page(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
+                bytesMax -> read(head, body, bytesMax));
+    }
+
+    private Request.Read read(RequestHead head, RequestBody body, int bytesMax) {
+        guard.begin();
+        try {
+            if (head.expectsContinue() && head.contentLength() <= bytesMax) {
+                socket.getOutputStream().write(CONTINUE);
+            }
+            return body.read(bytesMax);
+        } catch (IOException e) {
+            return new Request.Read.Broken(String.valueOf(e.getMessage()));
+        } finally {
+            if (!guard.end()) {
+                abort();
+            }
+        }
+    }
+
+    private void send(Response response, boolean headOnly, boolean keepAlive) throws IOException {
+        Response.Stream stream = response.stream();
+        byte[] head =
+                ResponseHead.of(
+                        response,
+                        listener.settings(),
+                        listener.now(),
+                        stream == null && !headOnly,
+                        keepAlive);
+        byte[] body = response.body();
+        OutputStream out = socket.getOutputStream();
+        if (stream != null) {
+            stream(head, stream);
+        } else if (headOnly) {
+            out.write(head);
+        } else if (body.length > ONE_WRITE_MAX) {
+            out.write(head);
+            out.write(body);
+        } else {
+            byte[] both = Arrays.copyOf(head, head.length + body.length);
+            System.arraycopy(body, 0, both, head.length, body.length);
+            out.write(both);
+        }
+    }
+
+    /// Sends in pieces, each with a time limit of its own. The body ends with the connection.
+    private void stream(byte[] head, Response.Stream stream) throws IOException {
+        OutputStream out = socket.getOutputStream();
+        try {
+            out.write(head);
+        } catch (IOException _) {
+            // The stream still has to run, and fail, to release what it holds.
+            abort();
+        }
+        try {
+            stream.writeTo(text -> {
+                guard.begin();
+                out.write(text.getBytes(StandardCharsets.UTF_8));
+                if (!guard.end()) {
+                    throw new IOException("the reader is too slow");
+                }
+            });
+        } catch (InterruptedException e) {
+            throw new IOException("the stream was ended", e);
+        } finally {
+            guard.begin();
+        }
+    }
+
+    /// Ends the connection after its last answer.
+    ///
+    /// @param unread the client may still be sending. Closing then would reset the connection,
+    ///   which can destroy the answer before the client has read it.
+    /// @return false
+    private boolean finish(HttpInput in, boolean unread) throws IOException {
+        socket.shutdownOutput();
+        if (unread) {
+            in.copy(DISCARD_BYTES_MAX, OutputStream.nullOutputStream());
+        }
+        return false;
+    }
+}

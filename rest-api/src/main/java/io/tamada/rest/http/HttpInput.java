@@ -1,0 +1,77 @@
+package io.tamada.rest.http;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ProtocolException;
+import org.jspecify.annotations.Nullable;
+
+/// The bytes that arrive on one connection, as lines and as blocks.
+///
+/// The buffer is small because every idle connection keeps one.
+final class HttpInput {
+
+    private static final int BUFFER_BYTES = 1024;
+
+    private final InputStream in;
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private int start;
+    private int end;
+
+    HttpInput(InputStream in) {
+        this.in = in;
+    }
+
+    /// Waits for a byte, and leaves it unread.
+    ///
+    /// @return false at the end of the input
+    boolean await() throws IOException {
+        if (start == end) {
+            start = 0;
+            end = Math.max(0, in.read(buffer));
+        }
+        return start < end;
+    }
+
+    /// Reads a line that ends with CRLF or, as scripts send it, with a bare LF.
+    ///
+    /// @return the line without its end, in ISO 8859-1; null when the input ends before it
+    /// @throws ProtocolException when it is too long, or holds a CR or NUL
+    @Nullable String line(int bytesMax) throws IOException {
+        StringBuilder line = new StringBuilder(64);
+        boolean afterCr = false;
+        while (await()) {
+            int next = buffer[start++] & 0xFF;
+            if (next == '\n') {
+                return line.toString();
+            }
+            if (afterCr || next == 0) {
+                throw new ProtocolException("a line holds a control character");
+            }
+            afterCr = next == '\r';
+            if (!afterCr && line.append((char) next).length() > bytesMax) {
+                throw new ProtocolException(
+                        "too many bytes outside the body; the limit is " + RequestHead.BYTES_MAX);
+            }
+        }
+        if (line.isEmpty() && !afterCr) {
+            return null;
+        }
+        throw new EOFException("the input ends inside a line");
+    }
+
+    /// Copies exactly this many bytes.
+    void copy(long bytes, OutputStream to) throws IOException {
+        long left = bytes;
+        while (left > 0) {
+            if (!await()) {
+                throw new EOFException("the connection was closed before the end of the body");
+            }
+            int part = (int) Math.min(left, end - start);
+            to.write(buffer, start, part);
+            start += part;
+            left -= part;
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.tamada.rest.http;
+
+import io.tamada.ha.time.TimeSource;
+import io.tamada.rest.RestSettings;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// The listener: accepts connections, and limits their number.
+///
+/// The JDK's HTTP server is not used because it never answers a request whose lines end with a bare
+/// LF. Health checks written for Patroni send those.
+public final class HttpTransport implements AutoCloseable {
+
+    private static final Logger LOG = System.getLogger(HttpTransport.class.getName());
+
+    /// The system property that replaces the limit on connections.
+    public static final String CONNECTIONS_PROPERTY = "tamada.rest.connections";
+
+    static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
+    /// An idle connection takes about 6 kB of the agent's small heap.
+    private static final int CONNECTIONS_MAX = 2_048;
+
+    /// What the rest of the process may need, whatever clients take.
+    private static final int FILES_KEPT = 1_000;
+
+    private static final Duration STOP_MAX = Duration.ofSeconds(1);
+    private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
+
+    private final ServerSocket server;
+    private final @Nullable SSLContext tls;
+    private final TimeSource time;
+    private final ExecutorService threads;
+    private final TransferGuard guard;
+    private final KeptAlive keptAlive;
+    private final Thread acceptor;
+    private final long connectionsMax = Long.getLong(CONNECTIONS_PROPERTY, connectionsMax());
+    private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong turns = new AtomicLong();
+    private volatile Function<Request, Response> answers;
+    private volatile RestSettings settings;
+    private volatile boolean closing;
+
+    /// Binds and starts.
+    ///
+    /// @param tls null for plain HTTP
+    /// @param answers must not throw
+    /// @throws IOException when the address can't be bound
+    public HttpTransport(
+            RestSettings settings,
+            @Nullable SSLContext tls,
+            TimeSource time,
+            Function<Request, Response> answers)
+            throws IOException {
+        this.answers = answers;
+        this.settings = settings;
+        this.tls = tls;
+        this.time = time;
+        this.keptAlive = new KeptAlive(time, IDLE_MAX);
+        InetSocketAddress address = settings.listen().toBind();
+        if (address.isUnresolved()) {
+            throw new UnresolvedAddressException();
+        }
+        server = new ServerSocket(address.getPort(), settings.backlog(), address.getAddress());
+        guard = new TransferGuard(Duration.ofSeconds(settings.limits().transferSecondsMax()));
+        threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rest-", 0).factory());
+        acceptor = Thread.ofPlatform().name("rest-listener").unstarted(this::acceptAll);
+        acceptor.start();
+    }
+
+    /// A connection is an open file, of which a process may have so many.
+    private static long connectionsMax() {
+        try (Stream<String> limits = Files.lines(Path.of("/proc/self/limits"))) {
+            return limits.filter(line -> line.startsWith("Max open files"))
+                    .map(line -> line.split("\\s+", -1)[3])
+                    .filter(soft -> soft.matches("\\d{1,9}"))
+                    .mapToLong(Long::parseLong)
+                    .map(files ->
+                            Math.min(CONNECTIONS_MAX, files - Math.min(FILES_KEPT, files / 2)))
+                    .findFirst()
+                    .orElse(CONNECTIONS_MAX);
+        } catch (IOException e) {
+            return CONNECTIONS_MAX;
+        }
+    }
+
+    private void acceptAll() {
+        while (!closing) {
+            try {
+                admit(server.accept());
+            } catch (IOException | RejectedExecutionException e) {
+                if (!closing) {
+                    // Usually the process has no file descriptor left.
+                    LOG.log(Level.DEBUG, "could not accept a connection: {0}", e);
+                    LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
+                }
+            }
+        }
+    }
+
+    private void admit(Socket socket) throws IOException {
+        if (connections.size() >= connectionsMax && !closeLongestIdle()) {
+            socket.close();
+            return;
+        }
+        HttpConnection connection = new HttpConnection(this, guard, socket);
+        connections.add(connection);
+        threads.execute(() -> {
+            try {
+                connection.run();
+            } finally {
+                connections.remove(connection);
+            }
+        });
+    }
+
+    private boolean closeLongestIdle() {
+        HttpConnection longest = null;
+        for (HttpConnection each : connections) {
+            if (longest == null || each.idleSince() < longest.idleSince()) {
+                longest = each;
+            }
+        }
+        if (longest == null || !longest.closeIfIdle()) {
+            return false;
+        }
+        connections.remove(longest);
+        return true;
+    }
+
+    /// Sends other headers and answers from now on.
+    public void use(RestSettings next, Function<Request, Response> nextAnswers) {
+        settings = next;
+        answers = nextAnswers;
+    }
+
+    public InetSocketAddress address() {
+        return (InetSocketAddress) server.getLocalSocketAddress();
+    }
+
+    Response answer(Request request) {
+        return answers.apply(request);
+    }
+
+    RestSettings settings() {
+        return settings;
+    }
+
+    @Nullable SSLContext tls() {
+        return tls;
+    }
+
+    Instant now() {
+        return time.wall();
+    }
+
+    /// A number that orders connections by when they became idle.
+    long nextTurn() {
+        return turns.incrementAndGet();
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    /// Whether this client's connection may stay open after an answer.
+    boolean keepsAlive(InetSocketAddress client) {
+        return !closing && (tls == null || keptAlive.admits(client));
+    }
+
+    /// Stops accepting, gives running requests a moment, closes all connections.
+    @Override
+    public void close() {
+        closing = true;
+        try {
+            server.close();
+            // The port is free only when the acceptor has left its system call.
+            boolean _ = acceptor.join(STOP_MAX);
+            connections.forEach(HttpConnection::closeIfIdle);
+            threads.shutdown();
+            boolean _ = threads.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "could not close the REST API's socket: {0}", e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+            connections.forEach(HttpConnection::abort);
+            guard.close();
+        }
+        LOG.log(Level.DEBUG, "listener closed");
+    }
+}

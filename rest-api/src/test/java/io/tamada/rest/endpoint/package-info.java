@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.rest.endpoint;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.rest.format;
+
+import org.jspecify.annotations.NullMarked;

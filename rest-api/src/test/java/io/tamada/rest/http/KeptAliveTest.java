@@ -1,0 +1,32 @@
+package io.tamada.rest.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.testkit.ManualTime;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class KeptAliveTest {
+
+    private final ManualTime time = new ManualTime();
+    private final KeptAlive connections = new KeptAlive(time, Duration.ofSeconds(30));
+
+    private boolean admits(int port) {
+        return connections.admits(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    @Test
+    void onlySoManyStayOpenUntilOthersHaveBeenIdle() {
+        for (int port = 1; port <= KeptAlive.MOST; port++) {
+            assertThat(admits(port)).isTrue();
+        }
+        assertThat(admits(1000)).isFalse();
+        time.advance(Duration.ofSeconds(50));
+        assertThat(admits(1)).as("one that is open already").isTrue();
+        time.advance(Duration.ofSeconds(11));
+        assertThat(admits(1000)).as("the others are closed by now").isTrue();
+        assertThat(admits(1)).isTrue();
+    }
+}

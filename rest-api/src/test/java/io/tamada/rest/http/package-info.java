@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.rest.http;
+
+import org.jspecify.annotations.NullMarked;
