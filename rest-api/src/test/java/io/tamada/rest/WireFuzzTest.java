@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Bytes that are no request, or a broken one, from a seed: refused with a status of the 4xx family
 /// or by closing; nothing changes, and no connection stays behind. `-Dtamada.fuzz.inputs` and
 /// `-Dtamada.fuzz.seed` for more and for others.
+@Tag("full")
 class WireFuzzTest {
 
     private static final int INPUTS = Integer.getInteger("tamada.fuzz.inputs", 10_000);

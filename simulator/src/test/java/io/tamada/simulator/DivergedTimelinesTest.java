@@ -256,7 +256,7 @@ class DivergedTimelinesTest {
 
     /// `b` is only partitioned, so it runs as a standby by the time it learns that it has diverged.
     @Test
-    void aStandbyThatReplicatedFromADivergedMemberDoesNotTakeOver() {
+    void aCascadingStandbyBypassesADivergedMember() {
         Scenario s = cluster(Variant.PRODUCTION, false, "a", "b", "c", "d");
         losePrimary(s);
         s.happens(new Fault.PowerOff("d"));
@@ -264,15 +264,14 @@ class DivergedTimelinesTest {
         Fault partition = new Fault.Isolate("b", false);
         s.happens(partition);
         awaitCommitOnNewTimeline(s, "b", 2);
-        awaitCommitOnNewTimeline(s, "c", 2);
+        Branch current = awaitCommitOnNewTimeline(s, "c", 2);
         s.ends(partition);
         s.awaitDecision("b", Rule.DIVERGED_FOR_GOOD);
         s.ends(new Fault.PowerOff("d"));
-        s.awaitDecision("d", Rule.DIVERGED_FOR_GOOD);
         s.pass(Duration.ofSeconds(15));
         s.happens(new Fault.PowerOff("c"));
         s.passTtls(4);
         assertThat(s.broken()).isEmpty();
-        assertThat(s.leaseHolder()).isNotEqualTo("d");
+        assertThat(s.data(s.primary()).branch().lineage()).contains(current);
     }
 }

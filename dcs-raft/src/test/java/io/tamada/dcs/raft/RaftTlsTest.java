@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two members and a voter that speak TLS, and who else knows their password.
+@Tag("full")
 class RaftTlsTest {
 
     @TempDir @Nullable Path temporary;

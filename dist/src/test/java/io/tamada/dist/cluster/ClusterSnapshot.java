@@ -139,6 +139,11 @@ final class ClusterSnapshot {
                 Map<String, Object> document = new TreeMap<>(Json.parseObject(value));
                 if (key.startsWith("members/")) {
                     document.remove("location");
+                    // Patroni keeps it false for a standby leader, which is never promoted.
+                    if ("standby_leader".equals(document.get("role"))) {
+                        document.remove("checkpoint_after_promote");
+                    }
+
                 } else if (key.equals("status")
                         && document.get("slots") instanceof Map<?, ?> slots) {
                     document.put(

@@ -168,6 +168,14 @@ class SameAsPatroniTest {
         member.rest().configure(Collections.singletonMap(key, value));
     }
 
+    private static void setNoFailover(Member member, boolean value) throws IOException {
+        member.edit("{tags: {nofailover: %s}}".formatted(value));
+        member.rest().post("/reload", Map.of());
+        Eventually.await(
+                "the tag",
+                () -> member.rest().get("/cluster").body().contains("nofailover") == value);
+    }
+
     private static Map<String, Object> source(Member member) {
         return Map.of("host", "127.0.0.1", "port", member.postgresPort());
     }
@@ -367,6 +375,8 @@ class SameAsPatroniTest {
                     awaitCheck(s.far(), "/standby-leader", 200);
                     awaitStreaming(s.far());
                 });
+        step("a member that must not lead", s -> setNoFailover(s.two(), true));
+        // With a second candidate, either could win Patroni's race after the demotion.
         step(
                 "the demotion of the cluster",
                 s -> {
@@ -378,6 +388,7 @@ class SameAsPatroniTest {
                     awaitCheck(s.far(), "/primary", 200);
                     s.cluster().members().forEach(member -> awaitStatus(member, "timeline", "2"));
                 });
+        step("it may lead again", s -> setNoFailover(s.two(), false));
         step(
                 "a switchover in the standby cluster",
                 s -> {

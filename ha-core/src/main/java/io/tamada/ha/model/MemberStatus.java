@@ -81,6 +81,9 @@ public record MemberStatus(
     /// What the alarm of a standby contains that should receive WAL and does not.
     public static final String NO_WAL = "the standby receives no WAL";
 
+    /// How the alarm of a member begins whose data has diverged from the leader's.
+    public static final String DIVERGED = "the data has diverged";
+
     /// How far the member's long task is, a copy of the data for instance; null when none runs, or
     /// the member doesn't tell.
     public @Nullable String progress() {

@@ -140,14 +140,16 @@ public final class Alarm {
             case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
                     mayCloneUnrewindable(seen)
                             ? null
-                            : "the data has diverged from the leader's ("
+                            : MemberStatus.DIVERGED
+                                    + " from the leader's ("
                                     + reason
                                     + "), and pg_rewind can't tell the two apart; "
                                     + makeAnew(seen);
             case RewindState.Needed(String reason, _) ->
                     canRewind(seen) || mayCloneDiverged(seen)
                             ? null
-                            : "the data has diverged from the leader's ("
+                            : MemberStatus.DIVERGED
+                                    + " from the leader's ("
                                     + reason
                                     + "), and can't be rewound: "
                                     + obstacle(seen.me())
@@ -156,7 +158,8 @@ public final class Alarm {
             case RewindState.Failed(String problem) ->
                     mayCloneAfterFailure(seen)
                             ? null
-                            : "the data has diverged from the leader's, and pg_rewind failed ("
+                            : MemberStatus.DIVERGED
+                                    + " from the leader's, and pg_rewind failed ("
                                     + problem
                                     + "); "
                                     + makeAnew(seen);

@@ -28,8 +28,11 @@ final class Upstreams {
             return new Upstream.Remote(source);
         }
         MemberName preferred = preferred(view, d.me(), d.tags());
-        if (preferred != null && !preferred.equals(d.me()) && view.member(preferred) != null) {
-            return ofMember(view.member(preferred));
+        MemberStatus relay =
+                preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
+        // A diverged member would pass on WAL of another branch.
+        if (relay != null && !String.valueOf(relay.alarm()).startsWith(MemberStatus.DIVERGED)) {
+            return ofMember(relay);
         }
         if (leader == null || leader.equals(d.me())) {
             return Upstream.none();
