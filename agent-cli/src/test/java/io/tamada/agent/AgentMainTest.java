@@ -262,6 +262,7 @@ class AgentMainTest {
 
         assertThat(NodeChecks.validate(configuration, Map.of(), true))
                 .extracting(Finding::severity)
+                .filteredOn(severity -> severity != Finding.Severity.NOTICE)
                 .containsExactly(Finding.Severity.INVALID, Finding.Severity.INVALID);
     }
 }

@@ -2,7 +2,11 @@ package io.tamada.client.jdbc;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterMember;
+import io.tamada.client.internal.Pauses;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +17,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
+    private final TimeSource time = new SystemTime();
     private final String database;
     private final Properties properties = new Properties();
     private final Subscription watch;
@@ -69,7 +74,7 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
 
     private Connection connect(Properties login) throws SQLException {
         int seconds = timeoutSeconds;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        Deadline deadline = Deadline.after(time, Duration.ofSeconds(seconds));
         SQLException last = null;
         do {
             String leader = address;
@@ -85,7 +90,7 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
                 last = e;
             }
             pause();
-        } while (deadline - System.nanoTime() > 0);
+        } while (!deadline.hasPassed());
         throw new SQLTransientConnectionException(
                 "no primary within %d s: %s"
                         .formatted(
@@ -104,11 +109,8 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
     }
 
     private static void pause() throws SQLException {
-        try {
-            Thread.sleep(RETRY_INTERVAL);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SQLException("interrupted while waiting for a primary", "08001", e);
+        if (!Pauses.inRealTime(RETRY_INTERVAL, new Semaphore(0))) {
+            throw new SQLException("interrupted while waiting for a primary", "08001");
         }
     }
 

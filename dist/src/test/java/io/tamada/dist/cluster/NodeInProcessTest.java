@@ -57,9 +57,9 @@ class NodeInProcessTest {
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("in use");
 
-        two.edit("{lease_guard: perhaps, postgresql: {listen: null, data_dir: null}}");
+        two.edit("{lease_guard: perhaps}");
         assertThatThrownBy(() -> second.reload(two.settings().root()))
-                .hasMessageContaining("postgresql");
+                .hasMessageContaining("lease_guard");
         String started = one.startTime();
         first.detach();
         TamadaNode again = clusters.closing(TamadaNode.fromConfig(one.configuration()).start());

@@ -30,8 +30,10 @@ final class Upstreams {
         MemberName preferred = preferred(view, d.me(), d.tags());
         MemberStatus relay =
                 preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
-        // A diverged member would pass on WAL of another branch.
-        if (relay != null && !String.valueOf(relay.alarm()).startsWith(MemberStatus.DIVERGED)) {
+        // A diverged member that runs would pass on WAL of another branch.
+        if (relay != null
+                && !(relay.isRunning()
+                        && String.valueOf(relay.alarm()).startsWith(MemberStatus.DIVERGED))) {
             return ofMember(relay);
         }
         if (leader == null || leader.equals(d.me())) {
