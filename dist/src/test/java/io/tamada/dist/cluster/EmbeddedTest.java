@@ -192,7 +192,7 @@ class EmbeddedTest {
                         "10.1.0.1");
                 yield builder.dcs(
                                 Dcs.external(
-                                        "kubernetes: {namespace: prod, labels: {application: tamada}, context: test}"))
+                                        "kubernetes: {namespace: prod, labels: {application: tamada}, context: test, use_endpoints: true}"))
                         .environment("KUBECONFIG", server.kubeconfig("prod").toString());
             }
             default -> builder;
