@@ -90,7 +90,8 @@ class MonitoringTest {
     void everyMetricIsOneThatMembersHave(String file) throws IOException {
         String page =
                 Files.readString(
-                        Path.of("../rest-api/src/main/java/io/tamada/rest/MetricsText.java"));
+                        Path.of(
+                                "../rest-api/src/main/java/io/tamada/rest/format/MetricsText.java"));
 
         assertThat(
                         METRIC.matcher(Files.readString(Program.INTEGRATIONS.resolve(file)))
