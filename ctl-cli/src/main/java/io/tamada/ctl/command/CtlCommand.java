@@ -17,7 +17,7 @@ public abstract class CtlCommand implements Callable<Integer> {
 
     /// Does it.
     ///
-    /// @throws CtlError when it can't be done
+    /// @throws io.tamada.ctl.CtlError when it can't be done
     protected abstract Outcome act();
 
     @Override

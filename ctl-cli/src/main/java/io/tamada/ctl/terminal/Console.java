@@ -7,7 +7,7 @@ public interface Console {
 
     /// Writes to standard output, as it is.
     ///
-    /// @throws CtlError.Unread when nobody reads it any more
+    /// @throws io.tamada.ctl.CtlError.Unread when nobody reads it any more
     void print(String text);
 
     /// Writes a line to standard error.
