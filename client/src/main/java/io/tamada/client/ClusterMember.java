@@ -1,7 +1,7 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.UrlAddress;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.util.Locale;
@@ -38,7 +38,7 @@ public record ClusterMember(
     }
 
     static ClusterMember of(GroupView view, MemberStatus member) {
-        HostPort address = HostPort.of(member.connUrl());
+        UrlAddress address = UrlAddress.of(member.connUrl());
         Lsn position = member.position();
         Long lag =
                 position == null || position.isZero()

@@ -7,10 +7,12 @@ import static io.tamada.configuration.Setting.dynamic;
 
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.ValueType.Amount.Unit;
+import io.tamada.ha.model.SharedParameter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// PostgreSQL's parameters that all members have in common: a standby with less than its primary
 /// doesn't start. They count from the dynamic configuration alone.
@@ -29,75 +31,68 @@ final class SharedParameters {
                     "cluster_name", "scope");
 
     static final List<Setting> ALL =
-            List.of(
-                    parameter(
-                            "wal_level",
-                            choice("hot_standby", "replica", "logical"),
-                            "replica",
-                            "How much is written to the WAL."),
-                    parameter(
-                            "hot_standby",
-                            choice("on", "true", "yes", "1"),
-                            "on",
-                            "Standbys answer queries."),
-                    parameter(
-                            "max_connections",
-                            number(25, PROCESSES_MAX),
-                            "100",
-                            "How many clients may be connected."),
-                    parameter(
-                            "max_wal_senders",
-                            number(3, PROCESSES_MAX),
-                            "10",
-                            "How many standbys and base backups may stream."),
-                    parameter(
-                            "max_prepared_transactions",
-                            number(0, PROCESSES_MAX),
-                            "0",
-                            "How many transactions may be prepared at a time."),
-                    parameter(
-                            "max_locks_per_transaction",
-                            number(32, Integer.MAX_VALUE),
-                            "64",
-                            "For how many locks there is room, on average."),
-                    parameter(
-                            "track_commit_timestamp",
-                            FLAG,
-                            "off",
-                            "Commits are kept with their time."),
-                    parameter(
-                            "max_replication_slots",
-                            number(4, PROCESSES_MAX),
-                            "10",
-                            "How many replication slots there may be."),
-                    parameter(
-                            "max_worker_processes",
-                            number(2, PROCESSES_MAX),
-                            "8",
-                            "How many background processes may run."),
-                    parameter(
-                            "wal_log_hints",
-                            FLAG,
-                            "on",
-                            "Needed by pg_rewind where there are no data checksums."),
-                    parameter(
-                                    "wal_keep_segments",
-                                    number(1, Integer.MAX_VALUE),
-                                    "8",
-                                    "How many WAL files are kept for standbys; up to PostgreSQL 12.")
-                            .with(Effect.RELOAD),
-                    parameter(
-                                    "wal_keep_size",
-                                    new ValueType.Amount(Unit.MEGABYTES, 16, Integer.MAX_VALUE),
-                                    "128MB",
-                                    "How much WAL is kept for standbys; since PostgreSQL 13.")
-                            .with(Effect.RELOAD));
+            Stream.of(SharedParameter.values()).map(SharedParameters::setting).toList();
 
     private SharedParameters() {}
 
-    private static Setting parameter(String name, ValueType type, String standard, String doc) {
-        return dynamic(String.join(".", PLACE) + "." + name, type, doc)
-                .or(standard)
+    private static Setting setting(SharedParameter shared) {
+        ValueType processes = number(shared.minimum(), PROCESSES_MAX);
+        ValueType count = number(shared.minimum(), Integer.MAX_VALUE);
+        return switch (shared) {
+            case WAL_LEVEL ->
+                    setting(
+                            shared,
+                            choice("hot_standby", "replica", "logical"),
+                            "How much information is written to the WAL.");
+            case HOT_STANDBY ->
+                    setting(
+                            shared,
+                            choice("on", "true", "yes", "1"),
+                            "Standbys accept read-only queries.");
+            case MAX_CONNECTIONS ->
+                    setting(shared, processes, "Maximum number of client connections.");
+            case MAX_WAL_SENDERS ->
+                    setting(
+                            shared,
+                            processes,
+                            "Maximum number of streaming standbys and base backups.");
+            case MAX_PREPARED_TRANSACTIONS ->
+                    setting(shared, processes, "Maximum number of prepared transactions.");
+            case MAX_LOCKS_PER_TRANSACTION ->
+                    setting(
+                            shared,
+                            count,
+                            "Average number of locks per transaction that shared memory holds.");
+            case TRACK_COMMIT_TIMESTAMP ->
+                    setting(shared, FLAG, "Records the commit time of transactions.");
+            case MAX_REPLICATION_SLOTS ->
+                    setting(shared, processes, "Maximum number of replication slots.");
+            case MAX_WORKER_PROCESSES ->
+                    setting(shared, processes, "Maximum number of background worker processes.");
+            case WAL_LOG_HINTS ->
+                    setting(
+                            shared,
+                            FLAG,
+                            "Required by pg_rewind unless data checksums are enabled.");
+            case WAL_KEEP_SEGMENTS ->
+                    setting(
+                                    shared,
+                                    count,
+                                    "Number of WAL segments kept for standbys; up to PostgreSQL 12.")
+                            .with(Effect.RELOAD);
+            case WAL_KEEP_SIZE ->
+                    setting(
+                                    shared,
+                                    new ValueType.Amount(
+                                            Unit.MEGABYTES, shared.minimum(), Integer.MAX_VALUE),
+                                    "Amount of WAL kept for standbys; PostgreSQL 13 and later.")
+                            .with(Effect.RELOAD);
+        };
+    }
+
+    private static Setting setting(SharedParameter shared, ValueType type, String doc) {
+        return dynamic(String.join(".", PLACE) + "." + shared.parameter(), type, doc)
+                .or(shared.defaultValue())
                 .with(Effect.SERVER);
     }
 

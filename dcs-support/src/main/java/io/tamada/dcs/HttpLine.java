@@ -93,6 +93,19 @@ public final class HttpLine implements AutoCloseable {
         return answered(client(), request, by);
     }
 
+    /// Starts a request without waiting. The caller must limit its wait and then cancel the result.
+    public CompletableFuture<HttpResponse<String>> start(HttpRequest request, long bodyBytesMax) {
+        return start(client(), request, bodyBytesMax);
+    }
+
+    private static CompletableFuture<HttpResponse<String>> start(
+            HttpClient client, HttpRequest request, long bodyBytesMax) {
+        return client.sendAsync(
+                request,
+                HttpResponse.BodyHandlers.limiting(
+                        HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8), bodyBytesMax));
+    }
+
     private synchronized HttpClient client() {
         return client;
     }
@@ -112,11 +125,7 @@ public final class HttpLine implements AutoCloseable {
             return new Reply.Silent("no time was left", false);
         }
         CompletableFuture<HttpResponse<String>> response =
-                client.sendAsync(
-                        request.timeout(left).build(),
-                        HttpResponse.BodyHandlers.limiting(
-                                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8),
-                                Json.LENGTH_MAX));
+                start(client, request.timeout(left).build(), Json.LENGTH_MAX);
         try {
             return new Reply.Answered(response.get(left.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {

@@ -9,24 +9,29 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Moments as Patroni and its users write them.
 public final class Timestamps {
 
     private static final String TIME =
-            "(?<hour>\\d{1,2}):?(?<minute>\\d{2})(?::?(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9})\\d*)?)?"
+            "(?<hour>\\d{1,2})(?::?(?<minute>\\d{2})(?::?(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9})\\d*)?)?)?"
                     + "\\s*(?<half>[aApP]\\.?[mM]\\.?)?";
     private static final String ZONE =
-            "\\s*(?<zone>[zZ]|UTC|GMT|utc|gmt|(?:UTC|GMT)?[-+]\\d{2}(?::?\\d{2})?)?";
+            "\\s*(?<zone>[zZ]|UTC|GMT|utc|gmt|(?:UTC|GMT)?\\s*[-+]\\d{1,2}(?::?\\d{2})?)?";
 
-    /// `2026-11-23T18:03:47.198008+00:00` and its relatives: compact, with a space, with slashes.
+    /// `2026-11-23T18:03:47.198008+00:00` and its variants: compact, with a space, with slashes,
+    /// without a time.
     private static final Pattern YEAR_FIRST =
             Pattern.compile(
-                    "(?<year>\\d{4})[-/.]?(?<month>\\d{2})[-/.]?(?<day>\\d{2})(?:[Tt]|\\s+|\\s*,\\s*)"
+                    "(?<year>\\d{4})(?:[-/.]|(?=\\d{4}))(?<month>\\d{1,2})(?:[-/.]|(?<=\\d{6}))(?<day>\\d{1,2})"
+                            + "(?:(?:\\s*[Tt,]\\s*|\\s+)"
                             + TIME
+                            + ")?"
                             + ZONE);
 
     /// `23 Nov 2026 18:03 +0000`, also with a weekday before it.
@@ -59,28 +64,40 @@ public final class Timestamps {
                     Map.entry("dec", 12));
 
     private static final DateTimeFormatter SECONDS =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss", Locale.ROOT);
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssxxx", Locale.ROOT);
     private static final DateTimeFormatter MICROS =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS", Locale.ROOT);
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSxxx", Locale.ROOT);
 
     private Timestamps() {}
 
     /// Reads a moment in one of the common forms. Empty when it can't be understood, or when it
     /// names no time zone: a guess could be hours off.
     public static Optional<Instant> parse(String text) {
-        return match(text).flatMap(Timestamps::instant);
+        return parseWithOffset(text).map(OffsetDateTime::toInstant);
+    }
+
+    /// As [#parse], and keeps the offset that the text gives.
+    public static Optional<OffsetDateTime> parseWithOffset(String text) {
+        return match(text).flatMap(m -> m.group("zone") == null ? Optional.empty() : dateTime(m));
     }
 
     /// True for a moment that could be understood if only it named its time zone.
     public static boolean lacksZone(String text) {
-        return match(text).map(m -> m.group("zone") == null).orElse(false);
+        return match(text)
+                .filter(m -> m.group("zone") == null)
+                .flatMap(Timestamps::dateTime)
+                .isPresent();
     }
 
     /// ISO 8601 in UTC as Python prints it: `2026-11-23T18:03:47.198008+00:00`, without a fraction
     /// that is zero.
     public static String iso(Instant moment) {
-        OffsetDateTime utc = moment.atOffset(ZoneOffset.UTC);
-        return (utc.getNano() / 1000 == 0 ? SECONDS : MICROS).format(utc) + "+00:00";
+        return iso(moment.atOffset(ZoneOffset.UTC));
+    }
+
+    /// As [#iso(Instant)], with the given offset: `2050-01-01T12:00:00+02:00`.
+    public static String iso(OffsetDateTime moment) {
+        return (moment.getNano() / 1000 == 0 ? SECONDS : MICROS).format(moment);
     }
 
     /// The form of `postmaster_start_time`: `2026-11-23 18:01:43.384040+00:00`, without a fraction
@@ -103,15 +120,15 @@ public final class Timestamps {
         return Optional.empty();
     }
 
-    private static Optional<Instant> instant(Matcher m) {
-        String zone = m.group("zone");
+    private static Optional<OffsetDateTime> dateTime(Matcher m) {
+        String zone = Objects.requireNonNullElse(m.group("zone"), "Z");
         Integer month = month(m.group("month"));
-        if (zone == null || month == null) {
+        if (month == null) {
             return Optional.empty();
         }
         try {
             LocalDate date = LocalDate.of(number(m.group("year")), month, number(m.group("day")));
-            return Optional.of(OffsetDateTime.of(date, time(m), offset(zone)).toInstant());
+            return Optional.of(OffsetDateTime.of(date, time(m), offset(zone)));
         } catch (DateTimeException e) {
             return Optional.empty();
         }
@@ -126,30 +143,31 @@ public final class Timestamps {
             }
             hour = hour % 12 + (half.toLowerCase(Locale.ROOT).startsWith("p") ? 12 : 0);
         }
-        int second = m.group("second") == null ? 0 : number(m.group("second"));
+        int second = number(m.group("second"));
         String fraction = m.group("fraction");
         int nano = fraction == null ? 0 : number((fraction + "00000000").substring(0, 9));
         return LocalTime.of(hour, number(m.group("minute")), second, nano);
     }
 
     private static ZoneOffset offset(String zone) {
-        String digits = zone.replaceAll("[a-zA-Z:]", "");
+        String digits = zone.replaceAll("[a-zA-Z:\\s]", "");
         if (digits.isEmpty()) {
             return ZoneOffset.UTC;
         }
         int sign = digits.startsWith("-") ? -1 : 1;
-        int hours = number(digits.substring(1, 3));
-        int minutes = digits.length() > 3 ? number(digits.substring(3)) : 0;
+        int hoursEnd = digits.length() > 3 ? digits.length() - 2 : digits.length();
+        int hours = number(digits.substring(1, hoursEnd));
+        int minutes = digits.length() > 3 ? number(digits.substring(hoursEnd)) : 0;
         return ZoneOffset.ofHoursMinutes(sign * hours, sign * minutes);
     }
 
-    private static @org.jspecify.annotations.Nullable Integer month(String text) {
+    private static @Nullable Integer month(String text) {
         return Character.isDigit(text.charAt(0))
                 ? Integer.valueOf(number(text))
                 : MONTHS.get(text.substring(0, 3).toLowerCase(Locale.ROOT));
     }
 
-    private static int number(String digits) {
-        return Integer.parseInt(digits);
+    private static int number(@Nullable String digits) {
+        return digits == null ? 0 : Integer.parseInt(digits);
     }
 }

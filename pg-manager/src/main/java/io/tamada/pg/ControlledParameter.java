@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.SharedParameter;
 import io.tamada.ha.model.Values;
 import java.util.Arrays;
 import java.util.Collections;
@@ -11,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 /// Parameters that decide whether a standby can follow: equal on all members, on the command line,
 /// so that `ALTER SYSTEM` can't change them.
 public enum ControlledParameter {
-    LISTEN_ADDRESSES("listen_addresses", "", Kind.FIXED, 0),
-    PORT("port", "", Kind.FIXED, 0),
-    CLUSTER_NAME("cluster_name", "", Kind.FIXED, 0),
-    WAL_LEVEL("wal_level", "replica", Kind.WAL_LEVEL, 0),
-    HOT_STANDBY("hot_standby", "on", Kind.TRUE, 0),
-    MAX_CONNECTIONS("max_connections", "100", Kind.NUMBER, 25),
-    MAX_WAL_SENDERS("max_wal_senders", "10", Kind.NUMBER, 3),
-    MAX_PREPARED_TRANSACTIONS("max_prepared_transactions", "0", Kind.NUMBER, 0),
-    MAX_LOCKS_PER_TRANSACTION("max_locks_per_transaction", "64", Kind.NUMBER, 32),
-    TRACK_COMMIT_TIMESTAMP("track_commit_timestamp", "off", Kind.BOOL, 0),
-    MAX_REPLICATION_SLOTS("max_replication_slots", "10", Kind.NUMBER, 4),
-    MAX_WORKER_PROCESSES("max_worker_processes", "8", Kind.NUMBER, 2),
-    WAL_LOG_HINTS("wal_log_hints", "on", Kind.BOOL, 0),
+    LISTEN_ADDRESSES("listen_addresses"),
+    PORT("port"),
+    CLUSTER_NAME("cluster_name"),
+    WAL_LEVEL(SharedParameter.WAL_LEVEL, Kind.WAL_LEVEL),
+    HOT_STANDBY(SharedParameter.HOT_STANDBY, Kind.TRUE),
+    MAX_CONNECTIONS(SharedParameter.MAX_CONNECTIONS, Kind.NUMBER),
+    MAX_WAL_SENDERS(SharedParameter.MAX_WAL_SENDERS, Kind.NUMBER),
+    MAX_PREPARED_TRANSACTIONS(SharedParameter.MAX_PREPARED_TRANSACTIONS, Kind.NUMBER),
+    MAX_LOCKS_PER_TRANSACTION(SharedParameter.MAX_LOCKS_PER_TRANSACTION, Kind.NUMBER),
+    TRACK_COMMIT_TIMESTAMP(SharedParameter.TRACK_COMMIT_TIMESTAMP, Kind.BOOL),
+    MAX_REPLICATION_SLOTS(SharedParameter.MAX_REPLICATION_SLOTS, Kind.NUMBER),
+    MAX_WORKER_PROCESSES(SharedParameter.MAX_WORKER_PROCESSES, Kind.NUMBER),
+    WAL_LOG_HINTS(SharedParameter.WAL_LOG_HINTS, Kind.BOOL),
     /// Up to PostgreSQL 12, in the file alone.
-    WAL_KEEP_SEGMENTS("wal_keep_segments", "8", Kind.NUMBER, 1),
+    WAL_KEEP_SEGMENTS(SharedParameter.WAL_KEEP_SEGMENTS, Kind.NUMBER),
     /// Since PostgreSQL 13, in the file alone.
-    WAL_KEEP_SIZE("wal_keep_size", "128MB", Kind.MEGABYTES, 16);
+    WAL_KEEP_SIZE(SharedParameter.WAL_KEEP_SIZE, Kind.MEGABYTES);
 
     private enum Kind {
         FIXED,
@@ -45,11 +46,18 @@ public enum ControlledParameter {
     private final Kind kind;
     private final long min;
 
-    ControlledParameter(String parameter, String fallback, Kind kind, long min) {
+    ControlledParameter(String parameter) {
         this.parameter = parameter;
-        this.fallback = fallback;
+        this.fallback = "";
+        this.kind = Kind.FIXED;
+        this.min = 0;
+    }
+
+    ControlledParameter(SharedParameter shared, Kind kind) {
+        this.parameter = shared.parameter();
+        this.fallback = shared.defaultValue();
         this.kind = kind;
-        this.min = min;
+        this.min = shared.minimum();
     }
 
     public static Set<String> names() {

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.UrlHost;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -12,12 +13,9 @@ import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -45,12 +43,15 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
 
     private static final long BODY_BYTES_MAX = 1 << 20;
 
+    /// An upper bound; the deadline of a request is usually shorter.
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
     /// Shorter than the 30 s after which the client and the REST server close an idle connection.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
     private final TimeSource time;
     private final AtomicLong nextWarmingNanos;
-    private final HttpClient client;
+    private final HttpLine client;
     private final ExecutorService threads;
     private final @Nullable String authorization;
 
@@ -65,13 +66,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         nextWarmingNanos = new AtomicLong(time.nanos());
         threads =
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("peers-", 0).factory());
-        client =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .followRedirects(HttpClient.Redirect.NEVER)
-                        .sslContext(ClientTls.context(settings, time))
-                        .executor(threads)
-                        .build();
+        client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
         authorization = credentials == null ? null : credentials.header();
     }
@@ -281,10 +276,9 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Queue<CompletableFuture<?>> exchanges) {
         Duration left = by.remaining();
         CompletableFuture<HttpResponse<String>> exchange =
-                client.sendAsync(
+                client.start(
                         request.timeout(left.isZero() ? Duration.ofNanos(1) : left).build(),
-                        BodyHandlers.limiting(
-                                BodyHandlers.ofString(StandardCharsets.UTF_8), BODY_BYTES_MAX));
+                        BODY_BYTES_MAX);
         exchanges.add(exchange);
         return retry == Retry.NEVER
                 ? exchange
@@ -323,7 +317,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// Gives up what is on its way and frees the threads.
     @Override
     public void close() {
-        client.shutdownNow();
+        client.close();
         threads.shutdownNow();
     }
 }

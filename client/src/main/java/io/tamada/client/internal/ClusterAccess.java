@@ -5,10 +5,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -58,13 +55,5 @@ public record ClusterAccess(
         } finally {
             progress.waiting("");
         }
-    }
-
-    /// ISO 8601, as the REST API takes it: `2050-01-01T12:00:00+02:00`; a fraction only where there
-    /// is one.
-    public static String iso(OffsetDateTime moment) {
-        String fraction = moment.getNano() / 1000 == 0 ? "" : ".SSSSSS";
-        return DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx", Locale.ROOT)
-                .format(moment);
     }
 }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param section the store's section, which is also the scheme
 /// @param namespace null when the URL has none
-public record DcsUrl(String section, StoreUrl form, HostPort address, @Nullable String namespace) {
+public record DcsUrl(
+        String section, StoreUrl form, UrlAddress address, @Nullable String namespace) {
 
     /// The schemes of the stores that there are.
     public static SortedMap<String, StoreUrl> schemes(DcsProviders providers) {
@@ -35,7 +36,7 @@ public record DcsUrl(String section, StoreUrl form, HostPort address, @Nullable 
         int slash = rest.indexOf('/');
         String authority = slash < 0 ? rest : rest.substring(0, slash);
         String path = slash < 0 ? "" : rest.substring(slash).replaceAll("/+$", "");
-        HostPort address = HostPort.ofAuthority(authority, 0);
+        UrlAddress address = UrlAddress.ofAuthority(authority, 0);
         if (address == null) {
             throw new ClientException("--dcs-url: '%s' has no valid port".formatted(text));
         }
@@ -51,7 +52,7 @@ public record DcsUrl(String section, StoreUrl form, HostPort address, @Nullable 
         return new DcsUrl(
                 scheme,
                 form,
-                new HostPort(host, port == 0 ? form.port() : port),
+                new UrlAddress(host, port == 0 ? form.port() : port),
                 path.isEmpty() ? null : path);
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ProgressListener;
+import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.UrlHost;
 import io.tamada.ha.model.MemberStatus;
@@ -8,12 +9,10 @@ import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,19 +34,13 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private final RestAccess access;
     private final ProgressListener progress;
     private final TimeSource time;
-    private final HttpClient client;
+    private final HttpLine client;
 
     public HttpMemberApi(RestAccess access, ProgressListener progress, TimeSource time) {
         this.access = access;
         this.progress = progress;
         this.time = time;
-        this.client =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_TIMEOUT)
-                        .sslContext(Tls.context(access))
-                        .followRedirects(HttpClient.Redirect.NEVER)
-                        .build();
+        this.client = new HttpLine(Tls.context(access), CONNECT_TIMEOUT);
     }
 
     @Override
@@ -82,8 +75,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     /// @param harmless it may be asked for twice
     private RestReply asked(
             HttpRequest request, MemberStatus member, Duration timeout, boolean harmless) {
-        CompletableFuture<HttpResponse<String>> answer =
-                client.sendAsync(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+        CompletableFuture<HttpResponse<String>> answer = client.start(request, Json.LENGTH_MAX);
         try {
             HttpResponse<String> response = await(answer, member, timeout);
             return new RestReply.Answered(response.statusCode(), response.body().strip());
@@ -187,6 +179,6 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow();
+        client.close();
     }
 }

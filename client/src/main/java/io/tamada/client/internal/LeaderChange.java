@@ -7,6 +7,7 @@ import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
@@ -137,7 +138,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
         body.put("leader", leader.name().value());
         if (at != null) {
-            body.put("scheduled_at", ClusterAccess.iso(at));
+            body.put("scheduled_at", Timestamps.iso(at));
         }
         if (gap != null) {
             body.put("max_gap", gap.toSeconds());
@@ -151,7 +152,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         FailoverRequest.Schedule schedule =
                 at == null
                         ? null
-                        : new FailoverRequest.Schedule(ClusterAccess.iso(at), at.toInstant());
+                        : new FailoverRequest.Schedule(Timestamps.iso(at), at.toInstant());
         return result(
                 "switchover",
                 leader,

@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RestartOptions;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -55,7 +56,7 @@ public record MemberOperations(ClusterAccess access) {
             if (settings.paused()) {
                 throw new InvalidRequest("Can't schedule restart in the paused state");
             }
-            body.put("schedule", ClusterAccess.iso(options.at()));
+            body.put("schedule", Timestamps.iso(options.at()));
         }
         if (startTimeout != null) {
             body.put("timeout", startTimeout);

@@ -2,12 +2,15 @@ package io.tamada.client.internal;
 
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.SharedParameter;
 import io.tamada.ha.model.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// In which order members restart. A standby must not have less than its primary of some things: so
@@ -19,12 +22,10 @@ import org.jspecify.annotations.Nullable;
 public record RestartOrder(MemberStatus member, @Nullable MemberStatus informant) {
 
     private static final Set<String> SHARED =
-            Set.of(
-                    "max_connections",
-                    "max_locks_per_transaction",
-                    "max_prepared_transactions",
-                    "max_wal_senders",
-                    "max_worker_processes");
+            Stream.of(SharedParameter.values())
+                    .filter(SharedParameter::standbyNeedsPrimaryValue)
+                    .map(SharedParameter::parameter)
+                    .collect(Collectors.toUnmodifiableSet());
 
     /// The turns of members that follow the same primary, or are it.
     public static List<RestartOrder> of(List<MemberStatus> chosen) {

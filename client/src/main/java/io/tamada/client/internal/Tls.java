@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
@@ -23,12 +22,10 @@ final class Tls {
 
     static SSLContext context(RestAccess access) {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(access), new TrustManager[] {trust(access)}, null);
-            return context;
+            return TlsManagers.context(keys(access), trust(access));
         } catch (FileSystemException e) {
             throw problem("can't read " + e);
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (IOException e) {
             throw problem(String.valueOf(e.getMessage()));
         }
     }
@@ -39,15 +36,14 @@ final class Tls {
                         .formatted(what));
     }
 
-    private static KeyManager @Nullable [] keys(RestAccess access) throws IOException {
+    private static @Nullable KeyManager keys(RestAccess access) throws IOException {
         String certfile = access.certfile();
         if (certfile == null) {
             return null;
         }
         String keyfile = access.keyfile() == null ? certfile : access.keyfile();
-        return new KeyManager[] {
-            TlsManagers.keyManager(Path.of(certfile), Path.of(keyfile), access.keyfilePassword())
-        };
+        return TlsManagers.keyManager(
+                Path.of(certfile), Path.of(keyfile), access.keyfilePassword());
     }
 
     /// The authorities are read when a handshake needs them: reading the platform's takes a tenth

@@ -2,8 +2,8 @@ package io.tamada.ctl.chaos;
 
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.HostPort;
 import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.UrlAddress;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.command.SqlClient;
@@ -199,8 +199,8 @@ final class ChaosRun implements AutoCloseable {
         }
     }
 
-    private static HostPort address(MemberStatus member) {
-        HostPort address = HostPort.of(member.connUrl());
+    private static UrlAddress address(MemberStatus member) {
+        UrlAddress address = UrlAddress.of(member.connUrl());
         if (address == null) {
             throw new CtlError(member.name() + " does not say where its PostgreSQL listens");
         }

@@ -1,6 +1,6 @@
 package io.tamada.ctl.chaos;
 
-import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.UrlAddress;
 import io.tamada.ctl.command.SqlClient;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
@@ -27,7 +27,7 @@ final class ChaosWriter implements AutoCloseable {
     record Row(long id, long sentNanos, long doneNanos) {}
 
     private final SqlClient client;
-    private final HostPort server;
+    private final UrlAddress server;
     private final TimeSource time;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Row> rows = new ArrayList<>();
@@ -35,7 +35,7 @@ final class ChaosWriter implements AutoCloseable {
     private long nextId;
 
     /// @param firstId ids from here on are this writer's own
-    ChaosWriter(String member, SqlClient client, HostPort server, TimeSource time, long firstId) {
+    ChaosWriter(String member, SqlClient client, UrlAddress server, TimeSource time, long firstId) {
         this.client = client;
         this.time = time;
         this.server = server;

@@ -2,7 +2,7 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.UrlAddress;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
@@ -123,7 +123,7 @@ final class QueryCommand extends CtlCommand {
 
     private Outcome round(ClusterDcs target, String sql, @Nullable String secret) {
         MemberStatus found = OneMember.find(target, role, member);
-        HostPort address = found == null ? null : HostPort.of(found.connUrl());
+        UrlAddress address = found == null ? null : UrlAddress.of(found.connUrl());
         SqlClient client =
                 new SqlClient(
                         given(database, "PGDATABASE"),

@@ -13,6 +13,7 @@ import io.tamada.client.internal.RollingRestart;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.Moments;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -211,7 +212,7 @@ final class RestartCommand extends CtlCommand {
                         ? " (which of them have settings that wait for a restart is decided at that time)"
                         : "";
         return "Are you sure you want to schedule restart of members %s at %s%s?"
-                .formatted(names, ClusterAccess.iso(at), note);
+                .formatted(names, Timestamps.iso(at), note);
     }
 
     private @Nullable String olderThan() {

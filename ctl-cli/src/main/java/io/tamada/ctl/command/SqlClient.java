@@ -1,6 +1,6 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.internal.HostPort;
+import io.tamada.client.internal.UrlAddress;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.Table;
 import java.sql.Connection;
@@ -35,7 +35,7 @@ public record SqlClient(
     }
 
     /// @param recovery what the server has to say of being in recovery; null when it doesn't matter
-    Result run(HostPort address, String sql, @Nullable Boolean recovery) {
+    Result run(UrlAddress address, String sql, @Nullable Boolean recovery) {
         try (Connection connection = connect(address)) {
             if (recovery != null && !recovery.equals(isInRecovery(connection))) {
                 return new Result.NoConnection();
@@ -51,11 +51,11 @@ public record SqlClient(
     }
 
     /// A connection of its own, which the caller closes.
-    public Connection connect(HostPort address) throws SQLException {
+    public Connection connect(UrlAddress address) throws SQLException {
         return DriverManager.getConnection(url(address), properties());
     }
 
-    private String url(HostPort address) {
+    private String url(UrlAddress address) {
         return "jdbc:postgresql://" + address + "/" + (database == null ? "" : database);
     }
 

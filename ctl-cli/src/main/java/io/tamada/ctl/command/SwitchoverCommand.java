@@ -3,13 +3,13 @@ package io.tamada.ctl.command;
 import io.tamada.client.Outcome;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
-import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.Moments;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Paint;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -106,7 +106,7 @@ final class SwitchoverCommand extends CtlCommand {
                 "switchover",
                 "Are you sure you want to %sswitchover cluster %s, demoting current leader %s?"
                         .formatted(
-                                at == null ? "" : "schedule at " + ClusterAccess.iso(at) + " the ",
+                                at == null ? "" : "schedule at " + Timestamps.iso(at) + " the ",
                                 transfer.cluster().name(),
                                 current));
         return transfer.report(change.switchover(request));

@@ -1,10 +1,10 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.HostPort;
 import io.tamada.client.internal.Topology;
+import io.tamada.client.internal.UrlAddress;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -89,7 +89,7 @@ public record MemberTable(
             boolean forPeople,
             boolean flowTags) {
         MemberStatus m = placed.member();
-        HostPort address = HostPort.of(m.connUrl());
+        UrlAddress address = UrlAddress.of(m.connUrl());
         Positions at = Positions.of(view, m);
         String host = address == null ? "" : ports ? address.toString() : address.host();
         Object tags = m.tags().all().isEmpty() ? "" : m.tags().all();
@@ -115,9 +115,9 @@ public record MemberTable(
         Set<String> hosts = new HashSet<>();
         return groups.stream()
                 .flatMap(g -> g.members().stream())
-                .map(m -> HostPort.of(m.connUrl()))
+                .map(m -> UrlAddress.of(m.connUrl()))
                 .filter(Objects::nonNull)
-                .anyMatch(a -> a.port() != HostPort.POSTGRES_PORT || !hosts.add(a.host()));
+                .anyMatch(a -> a.port() != UrlAddress.POSTGRES_PORT || !hosts.add(a.host()));
     }
 
     private static String title(String role) {
@@ -150,7 +150,7 @@ public record MemberTable(
             return "";
         }
         String version = restart.filter().belowVersion();
-        String at = ClusterAccess.iso(restart.at().atZone(zone).toOffsetDateTime());
+        String at = Timestamps.iso(restart.at().atZone(zone).toOffsetDateTime());
         return version == null ? at : at + " if version < " + version;
     }
 

@@ -1,14 +1,14 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.UrlHost;
-import java.io.IOException;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,22 +63,15 @@ final class Exhibitor implements EnsembleProvider {
     }
 
     private void poll() {
-        try (HttpClient http =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .proxy(HttpClient.Builder.NO_PROXY)
-                        .connectTimeout(ANSWER_MAX)
-                        .build()) {
-            try {
-                while (true) {
-                    heard(ask(http));
-                    Duration pause = servers.isEmpty() ? IMPATIENT : settings.interval();
-                    TimeUnit.NANOSECONDS.sleep(
-                            Math.min(pause.toNanos(), settings.interval().toNanos()));
-                }
-            } catch (InterruptedException _) {
-                http.shutdownNow();
+        try (HttpLine http = new HttpLine(null, ANSWER_MAX)) {
+            while (true) {
+                heard(ask(http));
+                Duration pause = servers.isEmpty() ? IMPATIENT : settings.interval();
+                TimeUnit.NANOSECONDS.sleep(
+                        Math.min(pause.toNanos(), settings.interval().toNanos()));
             }
+        } catch (InterruptedException _) {
+            // The DCS connection was closed.
         }
     }
 
@@ -97,7 +90,7 @@ final class Exhibitor implements EnsembleProvider {
     }
 
     /// Asks one after another, those that run beside the servers first; null when nobody answers.
-    private @Nullable List<InetSocketAddress> ask(HttpClient http) throws InterruptedException {
+    private @Nullable List<InetSocketAddress> ask(HttpLine http) throws InterruptedException {
         List<String> beside = new ArrayList<>();
         servers.forEach(server -> beside.add(ExhibitorSettings.bracketed(server.getHostString())));
         Collections.shuffle(beside);
@@ -112,19 +105,19 @@ final class Exhibitor implements EnsembleProvider {
         return null;
     }
 
-    private @Nullable List<InetSocketAddress> ask(HttpClient http, String host)
+    private @Nullable List<InetSocketAddress> ask(HttpLine http, String host)
             throws InterruptedException {
         String address = "http://" + host + ":" + settings.port() + "/exhibitor/v1/cluster/list";
         try {
-            HttpResponse<String> response =
-                    http.send(
-                            HttpRequest.newBuilder(UrlHost.askable(URI.create(address), ANSWER_MAX))
-                                    .timeout(ANSWER_MAX)
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() == 200 ? listed(response.body()) : null;
-        } catch (IOException | IllegalArgumentException _) {
-            // Nobody answers; or it is the name of a server that no URL can have.
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(UrlHost.askable(URI.create(address), ANSWER_MAX));
+            return http.send(request, Deadline.after(new SystemTime(), ANSWER_MAX))
+                                    instanceof HttpLine.Reply.Answered(var response)
+                            && response.statusCode() == 200
+                    ? listed(response.body())
+                    : null;
+        } catch (IllegalArgumentException _) {
+            // The host name is invalid in a URL or cannot be resolved.
             return null;
         }
     }

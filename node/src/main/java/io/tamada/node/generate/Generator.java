@@ -5,7 +5,9 @@ import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.SharedParameter;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -24,24 +26,7 @@ public record Generator(
         OwnAddress own = OwnAddress.find();
         String address = own.ip() + ":5432";
         Map<String, @Nullable Object> root = Template.head(own, null);
-        root.put(
-                "bootstrap",
-                map(
-                        "dcs",
-                        Template.dynamic(
-                                map(
-                                        "wal_level", "replica",
-                                        "hot_standby", "on",
-                                        "max_connections", 100,
-                                        "max_wal_senders", 10,
-                                        "max_prepared_transactions", 0,
-                                        "max_locks_per_transaction", 64,
-                                        "track_commit_timestamp", "off",
-                                        "max_replication_slots", 10,
-                                        "max_worker_processes", 8,
-                                        "wal_log_hints", "on",
-                                        "wal_keep_size", "128MB"),
-                                true)));
+        root.put("bootstrap", map("dcs", Template.dynamic(sharedDefaults(), true)));
         root.put(
                 "postgresql",
                 map(
@@ -101,5 +86,17 @@ public record Generator(
     private static boolean wantsPassword(SQLException e) {
         // Invalid authorization, and the driver's own refusal to connect without one.
         return String.valueOf(e.getSQLState()).startsWith("28") || "08004".equals(e.getSQLState());
+    }
+
+    /// The defaults for a current PostgreSQL version, with numbers as numbers.
+    private static Map<String, @Nullable Object> sharedDefaults() {
+        Map<String, @Nullable Object> defaults = new LinkedHashMap<>();
+        for (SharedParameter shared : SharedParameter.values()) {
+            String value = shared.defaultValue();
+            defaults.put(
+                    shared.parameter(), value.matches("\\d+") ? Integer.valueOf(value) : value);
+        }
+        defaults.remove(SharedParameter.WAL_KEEP_SEGMENTS.parameter());
+        return defaults;
     }
 }

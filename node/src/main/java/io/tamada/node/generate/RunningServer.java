@@ -1,5 +1,6 @@
 package io.tamada.node.generate;
 
+import io.tamada.ha.model.SharedParameter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a server says of itself.
@@ -28,19 +30,7 @@ record RunningServer(
 
     /// Parameters whose values all members have to agree on, set or not.
     static final List<String> AGREED =
-            List.of(
-                    "wal_level",
-                    "hot_standby",
-                    "max_connections",
-                    "max_wal_senders",
-                    "max_prepared_transactions",
-                    "max_locks_per_transaction",
-                    "track_commit_timestamp",
-                    "max_replication_slots",
-                    "max_worker_processes",
-                    "wal_log_hints",
-                    "wal_keep_segments",
-                    "wal_keep_size");
+            Stream.of(SharedParameter.values()).map(SharedParameter::parameter).toList();
 
     private static final List<String> PLACES =
             List.of(

@@ -1,7 +1,7 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.rest.format.Timestamps;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Instant;

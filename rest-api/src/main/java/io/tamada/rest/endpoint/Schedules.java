@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.rest.format.Timestamps;
+import io.tamada.dcs.Timestamps;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +18,19 @@ final class Schedules {
 
     /// @param action for the message: `restart` or `switchover`
     static Result parse(String action, @Nullable Object written, Instant now) {
-        return switch (Timestamps.parse(written)) {
-            case Timestamps.Parsed.At(var moment) when !moment.toInstant().isAfter(now) ->
-                    new Result.Refused(422, "Cannot schedule " + action + " in the past");
-            case Timestamps.Parsed.At(var moment) -> new Result.At(moment);
-            case Timestamps.Parsed.WithoutZone() ->
-                    new Result.Refused(
-                            400, "Timezone information is mandatory for the scheduled " + action);
-            case Timestamps.Parsed.Unreadable() ->
-                    new Result.Refused(
-                            422,
-                            "Unable to parse scheduled timestamp. It should be in an unambiguous format, e.g. ISO 8601");
-        };
+        String text = written instanceof String given ? given : "";
+        if (Timestamps.lacksZone(text)) {
+            return new Result.Refused(
+                    400, "Timezone information is mandatory for the scheduled " + action);
+        }
+        OffsetDateTime moment = Timestamps.parseWithOffset(text).orElse(null);
+        if (moment == null) {
+            return new Result.Refused(
+                    422,
+                    "Unable to parse scheduled timestamp. It should be in an unambiguous format, e.g. ISO 8601");
+        }
+        return moment.toInstant().isAfter(now)
+                ? new Result.At(moment)
+                : new Result.Refused(422, "Cannot schedule " + action + " in the past");
     }
 }

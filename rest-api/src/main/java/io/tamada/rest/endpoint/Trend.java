@@ -1,11 +1,11 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
-import io.tamada.rest.format.Timestamps;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

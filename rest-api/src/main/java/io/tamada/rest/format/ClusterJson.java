@@ -46,7 +46,7 @@ public final class ClusterJson {
     private static Map<String, @Nullable Object> scheduled(
             FailoverRequest.Switchover request, FailoverRequest.Schedule at) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("at", Timestamps.isoOrAsWritten(at.text()));
+        result.put("at", TimeFormats.isoOrAsWritten(at.text()));
         result.put("from", request.leader().value());
         if (request.candidate() != null) {
             result.put("to", request.candidate().value());
@@ -80,7 +80,7 @@ public final class ClusterJson {
         if (member.scheduledRestart() != null) {
             Map<String, @Nullable Object> restart = StatusJson.scheduled(member.scheduledRestart());
             var start = member.scheduledRestart().postmasterStart();
-            restart.put("postmaster_start_time", start == null ? null : Timestamps.spaced(start));
+            restart.put("postmaster_start_time", start == null ? null : TimeFormats.spaced(start));
             result.put("scheduled_restart", restart);
         }
         if (!member.tags().all().isEmpty()) {

@@ -1,6 +1,7 @@
 package io.tamada.rest.format;
 
 import io.tamada.dcs.ObservationCodec;
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.RecordedDecision;
 import java.time.DateTimeException;

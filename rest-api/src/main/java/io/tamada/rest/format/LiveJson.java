@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;

@@ -72,7 +72,7 @@ public final class MetricsText {
         gauge(
                 "patroni_postmaster_start_time",
                 "When PostgreSQL was started, in seconds since 1970.",
-                server == null ? "0" : Timestamps.epoch(server.postmasterStart()));
+                server == null ? "0" : TimeFormats.epoch(server.postmasterStart()));
         gauge("patroni_primary", "1 if this member is a primary.", hasRole(MemberRole.PRIMARY));
         counter(
                 "patroni_xlog_location",
@@ -104,7 +104,7 @@ public final class MetricsText {
                 "Commit time of the last replayed transaction, in seconds since 1970.",
                 standby == null || standby.replayedAt() == null
                         ? "0"
-                        : Timestamps.epoch(standby.replayedAt()));
+                        : TimeFormats.epoch(standby.replayedAt()));
         gauge(
                 "patroni_xlog_paused",
                 "1 if replay is paused.",

@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -88,7 +89,7 @@ public final class StatusJson {
             LocalPostgres.Server server,
             Map<String, @Nullable Object> xlog,
             long now) {
-        doc.put("postmaster_start_time", Timestamps.spaced(server.postmasterStart()));
+        doc.put("postmaster_start_time", TimeFormats.spaced(server.postmasterStart()));
         doc.put("role", StatusFacts.role(status).text());
         doc.put("server_version", server.version());
         doc.put("xlog", xlog);
@@ -117,7 +118,7 @@ public final class StatusJson {
         xlog.put("replayed_location", standby.replayed().value());
         xlog.put(
                 "replayed_timestamp",
-                standby.replayedAt() == null ? null : Timestamps.spaced(standby.replayedAt()));
+                standby.replayedAt() == null ? null : TimeFormats.spaced(standby.replayedAt()));
         xlog.put("paused", standby.replayPaused());
         return xlog;
     }

@@ -7,7 +7,6 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
-import io.tamada.rest.format.Timestamps;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -34,30 +33,37 @@ class RequestsTest {
                 "2050-01-01 05:00-05:00",
             })
     void momentsAreReadLeniently(String text) {
-        assertThat(Timestamps.parse(text))
+        assertThat(Schedules.parse("restart", text, NOW))
                 .isInstanceOfSatisfying(
-                        Timestamps.Parsed.At.class,
+                        Schedules.Result.At.class,
                         at ->
                                 assertThat(at.moment().toInstant())
                                         .isEqualTo(Instant.parse("2050-01-01T10:00:00Z")));
     }
 
     @Test
-    void momentsWithoutAZoneOrAMeaningAreTold() {
-        assertThat(Timestamps.parse("2050-01-01 10:00"))
-                .isEqualTo(new Timestamps.Parsed.WithoutZone());
+    void aScheduleWithoutAZoneOrAMeaningIsRefused() {
+        assertThat(Schedules.parse("restart", "2050-01-01 10:00", NOW))
+                .isEqualTo(
+                        new Schedules.Result.Refused(
+                                400,
+                                "Timezone information is mandatory for the scheduled restart"));
         for (Object bad :
                 new Object[] {
-                    "", "soon", "2050-13-01 10:00Z", "2050-01-01 25:00Z", "2050-01-01 10:00+99", 5L
+                    "",
+                    "soon",
+                    "2050-13-01 10:00",
+                    "2050-01-01 25:00Z",
+                    "2050-01-01 10:00+99",
+                    5L,
+                    null
                 }) {
-            assertThat(Timestamps.parse(bad))
+            assertThat(Schedules.parse("restart", bad, NOW))
                     .as("%s", bad)
-                    .isEqualTo(new Timestamps.Parsed.Unreadable());
+                    .isInstanceOfSatisfying(
+                            Schedules.Result.Refused.class,
+                            refused -> assertThat(refused.text()).startsWith("Unable to parse"));
         }
-        assertThat(Timestamps.parse(null)).isEqualTo(new Timestamps.Parsed.Unreadable());
-        assertThat(Timestamps.isoOrAsWritten("2050-01-01 12:00+02"))
-                .isEqualTo("2050-01-01T12:00:00+02:00");
-        assertThat(Timestamps.isoOrAsWritten("soon")).isEqualTo("soon");
     }
 
     @ParameterizedTest

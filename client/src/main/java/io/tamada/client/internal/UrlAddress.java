@@ -1,0 +1,38 @@
+package io.tamada.client.internal;
+
+import io.tamada.configuration.HostPort;
+import org.jspecify.annotations.Nullable;
+
+/// The single host and port of a URL, such as a member's `postgres://host:port/database`.
+public record UrlAddress(String host, int port) {
+
+    public static final int POSTGRES_PORT = 5432;
+
+    /// Null when there is no URL or it is invalid.
+    public static @Nullable UrlAddress of(@Nullable String url) {
+        if (url == null || !url.contains("://")) {
+            return null;
+        }
+        return ofAuthority(
+                url.replaceFirst("(?s).*?://(?:[^/?]*@)?([^/?]*).*", "$1"), POSTGRES_PORT);
+    }
+
+    /// Parses `host`, `host:port`, `[v6]:port` or a bare IPv6 address; null for anything else.
+    static @Nullable UrlAddress ofAuthority(String authority, int defaultPort) {
+        String text =
+                authority.endsWith(":") && !authority.endsWith("::")
+                        ? authority.substring(0, authority.length() - 1)
+                        : authority;
+        return text.isEmpty()
+                ? new UrlAddress("", defaultPort)
+                : HostPort.parse(text, defaultPort)
+                        .map(parsed ->
+                                new UrlAddress(String.join(",", parsed.hosts()), parsed.port()))
+                        .orElse(null);
+    }
+
+    @Override
+    public String toString() {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+}
