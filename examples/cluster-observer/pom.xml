@@ -3,7 +3,7 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A project of a stranger: no parent, versions from the bill of materials. -->
+  <!-- A standalone project: no parent, and versions come from the BOM. -->
   <groupId>example</groupId>
   <artifactId>cluster-observer</artifactId>
   <version>1</version>
@@ -32,7 +32,7 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-client</artifactId>
     </dependency>
-    <!-- The store that the cluster uses; another one's artifact for another store. -->
+    <!-- The DCS backend that the cluster uses. Replace it for another DCS. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-raft</artifactId>

@@ -3,12 +3,12 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A project of a stranger: no parent, versions from the bill of materials. -->
+  <!-- A standalone project: no parent, and versions come from the BOM. -->
   <groupId>example</groupId>
   <artifactId>custom-backend</artifactId>
   <version>1</version>
 
-  <name>Example: a store of one's own</name>
+  <name>Example: a custom DCS backend</name>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -28,7 +28,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- All that the store needs is in every distribution of Tamada, so its own jar is enough. -->
+    <!-- Every Tamada distribution contains these dependencies, so only the backend jar must be installed. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-support</artifactId>

@@ -3,12 +3,12 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A project of a stranger: no parent, versions from the bill of materials. -->
+  <!-- A standalone project: no parent, and versions come from the BOM. -->
   <groupId>example</groupId>
   <artifactId>embed-minimal</artifactId>
   <version>1</version>
 
-  <name>Example: a member inside a program of one's own</name>
+  <name>Example: a member embedded in an application</name>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>

@@ -3,7 +3,7 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A project of a stranger: no parent, versions from the bill of materials. -->
+  <!-- A standalone project: no parent, and versions come from the BOM. -->
   <groupId>example</groupId>
   <artifactId>with-spring-boot</artifactId>
   <version>1</version>

@@ -1,5 +1,5 @@
-# A member whose cluster keeps its state in Consul, by the agent on the same machine.
-# What isn't said here is as in three-members.yml.
+# A member that uses Consul as its DCS, through the Consul agent on the same host.
+# See three-members.yml for the other settings.
 scope: demo
 name: node1
 

@@ -1,5 +1,5 @@
-# A member whose cluster keeps its state in etcd by version 2 of its interface, which etcd 3.6 no longer has: better use etcd3.
-# What isn't said here is as in three-members.yml.
+# A member that uses etcd through the v2 API. etcd 3.6 removed that API, so prefer etcd3.
+# See three-members.yml for the other settings.
 scope: demo
 name: node1
 

@@ -1,5 +1,5 @@
-# A member whose cluster keeps its state in ZooKeeper; Exhibitor tells which servers there are.
-# What isn't said here is as in three-members.yml.
+# A member that uses ZooKeeper as its DCS, and gets the list of servers from Exhibitor.
+# See three-members.yml for the other settings.
 scope: demo
 name: node1
 

@@ -1,5 +1,6 @@
-# One of five members, three in one place and two in another. The three hold the store and any one of them may be lost; the
-# two others follow and can lead, but have no vote: their file says so by leaving out `self_addr` and `data_dir`.
+# One of five members: three in one data center and two in another. The three run the embedded DCS, which
+# tolerates the loss of any one of them. The other two are replicas that can become the leader but do not
+# vote: their files omit `self_addr` and `data_dir` from `raft`.
 scope: demo
 name: node1
 
@@ -37,4 +38,4 @@ postgresql:
     rewind: {username: rewinder, password: change-me}
 
 tags:
-  failover_priority: 2      # the two in the other place say 1: they lead only when no one here can
+  failover_priority: 2      # the other data center uses 1; with equal WAL positions, the higher priority wins

@@ -1,7 +1,8 @@
-# A member in a pod, whose cluster keeps its state in Kubernetes itself. kubernetes/ has whole manifests, which set this by variables.
-# What isn't said here is as in three-members.yml.
+# A member in a pod that uses the Kubernetes API as its DCS. See kubernetes/ for complete manifests, which use
+# environment variables for the per-pod settings.
+# See three-members.yml for the other settings.
 scope: demo
-name: demo-0                  # the pod
+name: demo-0                  # the pod name
 
 restapi:
   listen: 0.0.0.0:8008
@@ -11,7 +12,7 @@ restapi:
 kubernetes:
   namespace: databases
   labels: {application: tamada}
-  use_endpoints: true         # the Service of the leader needs no selector
+  use_endpoints: true         # the leader's Service needs no selector
 
 bootstrap:
   dcs: {postgresql: {use_pg_rewind: true}}

@@ -1,7 +1,7 @@
-# The first of three members with the embedded store: nothing else to run. The other two have this file with their own `name`
-# and addresses, and the others' in `partner_addrs`. Any one of the three may be lost.
-#   tamada --validate-config FILE    tells what is wrong with it
-#   tamada doctor FILE               looks at the machine, the store and the other members
+# The first of three members with the embedded Raft DCS; no external DCS is needed. The other two use this
+# file with their own `name`, addresses and `partner_addrs`. The cluster tolerates the loss of any one member.
+#   tamada --validate-config FILE    checks the configuration
+#   tamada doctor FILE               also checks the host, the DCS and the other members
 scope: demo
 name: node1
 
@@ -16,12 +16,12 @@ raft:
   data_dir: /var/lib/tamada/store
   password: change-me
 
-# Read when the cluster is made, and never again: afterwards `tamadactl edit-config` changes these settings.
+# Used only when the cluster is bootstrapped. Afterwards, change these settings with `tamadactl edit-config`.
 bootstrap:
   dcs:
-    profile: default        # fast: a lost host is replaced after 5 s instead of 30 s
+    profile: default        # fast: fail over from a lost host after 5 s instead of 30 s
     maximum_lag_on_failover: 1MB
-    # synchronous_mode: quorum   # an acknowledged commit survives every failover
+    # synchronous_mode: quorum   # a failover loses no acknowledged commit
     postgresql:
       use_pg_rewind: true
       parameters: {max_connections: 100, shared_buffers: 1GB}
@@ -31,7 +31,7 @@ postgresql:
   listen: 0.0.0.0:5432
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
-  # bin_dir: /usr/lib/postgresql/17/bin   # standard: from PATH
+  # bin_dir: /usr/lib/postgresql/17/bin   # default: search the PATH
   pgpass: /var/lib/tamada/pgpass
   pg_hba:
     - local all all peer

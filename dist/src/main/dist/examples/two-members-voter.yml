@@ -1,4 +1,5 @@
-# The third vote of a cluster of two members: tamada-raft-voter FILE. It holds the store's data and no PostgreSQL.
+# The third voter of a two-member cluster. It stores the DCS data and does not run PostgreSQL.
+# Start it with: tamada-raft-voter FILE
 raft:
   self_addr: 10.0.0.9:2222
   partner_addrs: ['10.0.0.1:2222', '10.0.0.2:2222']

@@ -1,5 +1,6 @@
-# One of two members with the embedded store. Two votes can't outvote each other, so a third one runs on any small machine,
-# without PostgreSQL: see two-members-voter.yml. What isn't said here is as in three-members.yml.
+# One of two members with the embedded Raft DCS. Two voters have no majority after one fails, so a third voter
+# runs on any small host without PostgreSQL: see two-members-voter.yml.
+# See three-members.yml for the other settings.
 scope: demo
 name: node1
 

@@ -1,5 +1,5 @@
-# A member whose cluster keeps its state in ZooKeeper 3.6 or later.
-# What isn't said here is as in three-members.yml.
+# A member that uses ZooKeeper 3.6 or later as its DCS.
+# See three-members.yml for the other settings.
 scope: demo
 name: node1
 

@@ -1,4 +1,4 @@
-/// Only for the module path; the class path needs none.
+/// Needed only on the module path.
 module example.embed {
     requires io.tamada.node;
 }

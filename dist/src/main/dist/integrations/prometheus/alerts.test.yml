@@ -2,7 +2,7 @@
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
-  - name: a host is lost and another member takes over a minute later, nobody is woken; later nobody does
+  - name: a failover within a minute does not alert, but a cluster that stays without a primary does
     interval: 15s
     input_series:
       - {series: 'patroni_primary{scope="demo", name="a", instance="a:8008"}', values: '1x20 0x3 _x200'}
@@ -16,9 +16,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, scope: demo}
             exp_annotations:
-              summary: Nobody leads demo
-              description: No member accepts writes. `tamadactl why` tells why nobody takes over.
-  - name: a standby that is 300 MB behind is told, one that is near is not, and the primary is no standby
+              summary: Cluster demo has no leader
+              description: No member accepts writes. Run `tamadactl why` to see what prevents a failover.
+  - name: only a standby that is 300 MB behind alerts, not a current standby or the primary
     interval: 1m
     input_series:
       - {series: 'patroni_xlog_location{scope="demo", name="a", instance="a:8008"}', values: '400000000x20'}
@@ -36,8 +36,8 @@ tests:
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
             exp_annotations:
               summary: b of demo is 286.1MiB behind
-              description: Beyond `maximum_lag_on_failover` it is not promoted. Look for long queries on it, slow disks, and the network.
-  - name: a member that does not answer, and one whose server does not run
+              description: A standby that lags by more than `maximum_lag_on_failover` is not promoted. Check for long queries on it, slow disks and network problems.
+  - name: an unreachable member, and a member whose PostgreSQL is not running
     interval: 1m
     input_series:
       - {series: 'up{job="tamada", instance="a:8008"}', values: '0x10'}
@@ -48,9 +48,9 @@ tests:
         alertname: MemberDown
         exp_alerts:
           - exp_labels: {severity: warning, job: tamada, instance: 'a:8008'}
-            exp_annotations: {summary: 'a:8008 is down', description: "The agent doesn't answer, or its PostgreSQL doesn't run. The agent's log tells why."}
+            exp_annotations: {summary: 'a:8008 is down', description: "The agent is unreachable, or PostgreSQL is not running. Check the agent's log."}
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
-            exp_annotations: {summary: 'b:8008 is down', description: "The agent doesn't answer, or its PostgreSQL doesn't run. The agent's log tells why."}
+            exp_annotations: {summary: 'b:8008 is down', description: "The agent is unreachable, or PostgreSQL is not running. Check the agent's log."}
   - name: a standby that receives no WAL for more than a minute
     interval: 1m
     input_series:
@@ -63,4 +63,4 @@ tests:
           - exp_labels: {severity: critical, scope: demo, name: b, instance: 'b:8008'}
             exp_annotations:
               summary: b of demo receives no WAL
-              description: '`tamadactl why demo` names the cause.'
+              description: 'Run `tamadactl why demo` to see the cause.'

@@ -1,5 +1,5 @@
-# Alerts on a cluster of Tamada or Patroni members, by the metrics that both have unless it is said. Each description says what to
-# look at first. `rule_files: [alerts.yml]` in prometheus.yml.
+# Alerts for a Tamada or Patroni cluster. They use metrics that both export, unless marked otherwise. Each
+# description says what to check first. Add `rule_files: [alerts.yml]` to prometheus.yml.
 groups:
   - name: tamada
     rules:
@@ -8,30 +8,30 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Nobody leads {{ $labels.scope }}
-          description: No member accepts writes. `tamadactl why` tells why nobody takes over.
+          summary: Cluster {{ $labels.scope }} has no leader
+          description: No member accepts writes. Run `tamadactl why` to see what prevents a failover.
       - alert: ClusterWithTwoPrimaries
         expr: sum by (scope) (patroni_primary) > 1
-        # One of two scrapes may be from before a switchover.
+        # One of the two scrapes may predate a switchover.
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} members of {{ $labels.scope }} say that they are primary'
-          description: Compare their timelines with `tamadactl list`; the one without the leader key has to be stopped and reinitialized.
+          summary: '{{ $value }} members of {{ $labels.scope }} report the primary role (possible split-brain)'
+          description: Compare their timelines with `tamadactl list`. Stop and reinitialize the member that does not hold the leader key.
       - alert: MemberDown
         expr: up{job="tamada"} == 0 or on (instance) patroni_postgres_running == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} is down'
-          description: The agent doesn't answer, or its PostgreSQL doesn't run. The agent's log tells why.
+          description: The agent is unreachable, or PostgreSQL is not running. Check the agent's log.
       - alert: StandbyNotStreaming
         expr: patroni_replica == 1 and patroni_postgres_streaming == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.name }} of {{ $labels.scope }} does not stream'
-          description: It falls behind, and can't take over in the end. `tamadactl list` shows its state, the log of PostgreSQL why.
+          summary: '{{ $labels.name }} of {{ $labels.scope }} is not streaming'
+          description: The standby falls behind and will become ineligible for failover. Check its state with `tamadactl list`, and the PostgreSQL log for the cause.
       - alert: StandbyWithoutWal
         # Tamada only. Covers standby leaders, and connections that are open but deliver nothing.
         expr: tamada_standby_without_wal == 1
@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.name }} of {{ $labels.scope }} receives no WAL'
-          description: '`tamadactl why {{ $labels.scope }}` names the cause.'
+          description: 'Run `tamadactl why {{ $labels.scope }}` to see the cause.'
       - alert: StandbyFarBehind
         expr: >-
           max by (scope) (patroni_xlog_location) - on (scope) group_right ()
@@ -48,48 +48,48 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.name }} of {{ $labels.scope }} is {{ $value | humanize1024 }}B behind'
-          description: Beyond `maximum_lag_on_failover` it is not promoted. Look for long queries on it, slow disks, and the network.
+          description: A standby that lags by more than `maximum_lag_on_failover` is not promoted. Check for long queries on it, slow disks and network problems.
       - alert: NoSynchronousStandby
         expr: sum by (scope) (patroni_sync_standby) + sum by (scope) (patroni_quorum_standby) == 0 and on (scope) count by (scope) (patroni_replica == 1) > 0
         for: 5m
         labels: {severity: info}
         annotations:
           summary: '{{ $labels.scope }} has no synchronous standby'
-          description: A lost primary loses the last commits. Of interest with `synchronous_mode` only; drop this alert where replication is asynchronous.
+          description: A failover can lose the last commits (RPO above zero). This alert applies only with `synchronous_mode`; remove it if replication is asynchronous.
       - alert: PendingRestart
         expr: patroni_pending_restart == 1
         for: 1d
         labels: {severity: info}
         annotations:
-          summary: '{{ $labels.name }} of {{ $labels.scope }} waits for a restart'
-          description: A changed parameter counts after `tamadactl restart {{ $labels.scope }} --pending`.
+          summary: '{{ $labels.name }} of {{ $labels.scope }} has a pending restart'
+          description: A changed parameter takes effect after `tamadactl restart {{ $labels.scope }} --pending`.
       - alert: ClusterPaused
         expr: max by (scope) (patroni_is_paused) == 1
         for: 4h
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.scope }} has been paused for hours'
-          description: Nobody takes over when the primary fails. `tamadactl resume` ends it.
+          description: Automatic failover is disabled. Run `tamadactl resume` to enable it.
       - alert: StoreSilent
         expr: time() - patroni_dcs_last_seen > 60
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.name }} of {{ $labels.scope }} does not reach the store'
-          description: A primary without the store stops before its lease ends, unless `failsafe_mode` is on and all members consent.
+          summary: '{{ $labels.name }} of {{ $labels.scope }} cannot reach the DCS'
+          description: A primary that cannot reach the DCS is demoted before its lease expires, unless `failsafe_mode` is on and all members acknowledge it.
       - alert: MemberNeedsHelp
         # Tamada only.
         expr: tamada_alarm == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.name }} of {{ $labels.scope }} needs help'
-          description: '`tamadactl list {{ $labels.scope }}` says with what.'
+          summary: '{{ $labels.name }} of {{ $labels.scope }} has raised an alarm'
+          description: 'Run `tamadactl list {{ $labels.scope }}` to see the alarm.'
       - alert: AgentHangs
         # Tamada only.
         expr: tamada_turn_age_seconds > 60
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The agent of {{ $labels.name }} decides nothing any more
-          description: A leader that hangs loses its lease. Keep its log and a thread dump (`kill -QUIT`), then restart it.
+          summary: The HA loop of {{ $labels.name }} is stalled
+          description: A stalled leader loses its lease. Save the agent's log and a thread dump (`kill -QUIT`), then restart the agent.

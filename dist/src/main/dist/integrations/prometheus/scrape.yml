@@ -1,4 +1,4 @@
-# To be added to `scrape_configs` of prometheus.yml. Every member answers for itself.
+# Add this to `scrape_configs` in prometheus.yml. Each member exports its own metrics.
 - job_name: tamada
   metrics_path: /metrics
   scrape_interval: 10s

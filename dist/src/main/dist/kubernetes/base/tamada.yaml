@@ -1,26 +1,27 @@
-# A cluster named `demo`: three members, their rights, and two services for clients. Change the passwords, then
+# A cluster named `demo`: three members, their RBAC rules, and two Services for clients. Change the passwords,
+# then run:
 #   kubectl apply -f tamada.yaml
-# For another name replace `demo` everywhere: sed 's/demo/orders/g' tamada.yaml. This folder is also a kustomize base.
+# To rename the cluster: sed 's/demo/orders/g' tamada.yaml. This directory is also a kustomize base.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: tamada
 ---
-# All that a member needs.
+# The permissions that a member needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: tamada
 rules:
-  # The cluster's settings and state, and where the primary is. To delete is for `tamadactl remove` alone.
+  # The cluster configuration and state, and the address of the primary. Only `tamadactl remove` needs delete.
   - apiGroups: ['']
     resources: [endpoints]
     verbs: [create, get, list, watch, patch, delete]
-  # What each member publishes about itself, and its role.
+  # The status and role that each member publishes.
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, patch]
-  # Kubernetes sweeps away Endpoints without a service of the same name: each is given one, once.
+  # Kubernetes deletes Endpoints that have no Service of the same name, so each gets a Service once.
   - apiGroups: ['']
     resources: [services]
     verbs: [create]
@@ -37,7 +38,7 @@ subjects:
   - kind: ServiceAccount
     name: tamada
 ---
-# The primary: the member that leads writes its own address into this service's Endpoints.
+# The primary. The leader writes its address to the Endpoints of this Service.
 apiVersion: v1
 kind: Service
 metadata:
@@ -47,7 +48,7 @@ spec:
   ports:
     - {name: postgresql, port: 5432}
 ---
-# The standbys, for reading.
+# The standbys, for read-only queries.
 apiVersion: v1
 kind: Service
 metadata:
@@ -58,7 +59,7 @@ spec:
   ports:
     - {name: postgresql, port: 5432}
 ---
-# Gives each member a name: demo-0.demo-members.
+# Gives each member a DNS name, such as demo-0.demo-members.
 apiVersion: v1
 kind: Service
 metadata:
@@ -82,7 +83,7 @@ stringData:
   replication: change-me
   rest: change-me
 ---
-# What all members have in common; the rest comes from each pod's environment.
+# The settings that all members share. The rest comes from each pod's environment.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -131,7 +132,7 @@ spec:
       labels: {application: tamada, cluster-name: demo}
     spec:
       serviceAccountName: tamada
-      # To hand the lead over and to stop PostgreSQL in an orderly way.
+      # Allows time to hand over leadership and shut down PostgreSQL cleanly.
       terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
@@ -150,7 +151,7 @@ spec:
                   matchLabels: {application: tamada, cluster-name: demo}
       containers:
         - name: tamada
-          # As dev/image of the source tree makes it.
+          # The image that dev/image in the source tree builds.
           image: localhost/tamada:latest
           imagePullPolicy: IfNotPresent
           args: [/etc/tamada/tamada.yml]
@@ -158,7 +159,7 @@ spec:
             - {name: postgresql, containerPort: 5432}
             - {name: rest, containerPort: 8008}
           env:
-            # A member's name has to be its pod's.
+            # The member name must be the pod name.
             - {name: PATRONI_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: PATRONI_KUBERNETES_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -168,14 +169,15 @@ spec:
             - {name: PATRONI_SUPERUSER_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: superuser}}}
             - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: replication}}}
             - {name: PATRONI_RESTAPI_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: rest}}}
-          # The agent takes its turns. It fails only when a restart would help, never because PostgreSQL or Kubernetes doesn't answer.
+          # Checks that the HA loop is running. It fails only if a restart would help, never because
+          # PostgreSQL or the Kubernetes API is unreachable.
           livenessProbe:
             httpGet: {path: /liveness, port: rest}
             initialDelaySeconds: 10
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # PostgreSQL serves: as the primary, or as a standby that follows.
+          # Checks that PostgreSQL is running as the primary or as a replicating standby.
           readinessProbe:
             httpGet: {path: /readiness, port: rest}
             periodSeconds: 5

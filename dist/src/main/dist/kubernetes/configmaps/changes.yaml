@@ -3,16 +3,16 @@ kind: Role
 metadata:
   name: tamada
 rules:
-  # The cluster's settings and state. To delete is for `tamadactl remove` alone.
+  # The cluster configuration and state. Only `tamadactl remove` needs delete.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [create, get, list, watch, patch, delete]
-  # What each member publishes about itself, and its role.
+  # The status and role that each member publishes.
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, patch]
 ---
-# Finds the primary by its label.
+# Selects the primary by its label.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,5 @@
-# The same cluster kept in ConfigMaps, where Endpoints may not be written: kubectl apply -k configmaps
+# The same cluster with its state in ConfigMaps, for when Endpoints cannot be written:
+# kubectl apply -k configmaps
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../base]

@@ -7,10 +7,10 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 
-/// An application that follows its cluster's primary through the DCS.
+/// An application that finds the primary through the DCS.
 ///
-/// `java example.ClusterObserver SCOPE DCS_ADDRESS[,DCS_ADDRESS…] PASSWORD` writes a row for each
-/// line of its input, and says where.
+/// `java example.ClusterObserver SCOPE DCS_ADDRESS[,DCS_ADDRESS…] PASSWORD` inserts a row for each
+/// line of input and prints the address of the leader.
 public final class ClusterObserver {
 
     private ClusterObserver() {}

@@ -4,12 +4,12 @@ import io.tamada.node.TamadaNode;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// A member of a highly available PostgreSQL cluster inside your own program.
+/// A member of a highly available PostgreSQL cluster, embedded in an application.
 ///
-/// `java example.EmbedMinimal DIRECTORY POSTGRES_BIN PORT` keeps everything below DIRECTORY.
-/// PostgreSQL gets PORT, the REST API PORT + 1 and the embedded DCS PORT + 2. It runs until its
-/// input ends. For failover, start more members, each with its own name and the others' DCS
-/// addresses in `raft.partner_addrs`.
+/// `java example.EmbedMinimal DIRECTORY POSTGRES_BIN PORT` stores all files under DIRECTORY.
+/// PostgreSQL listens on PORT, the REST API on PORT + 1 and the embedded DCS on PORT + 2. The
+/// member runs until standard input is closed. For failover, start more members, each with its own
+/// name and the other members' DCS addresses in `raft.partner_addrs`.
 public final class EmbedMinimal {
 
     private EmbedMinimal() {}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Does an application go on when the database server is lost? A test with three real servers tells.
+/// Tests with three real servers that an application survives the loss of its primary.
 @Tag("integration")
 class OrdersTest {
 
@@ -21,12 +21,12 @@ class OrdersTest {
 
     @Test
     void noOrderIsLostWithTheServer() throws Exception {
-        patiently("CREATE TABLE orders (id int PRIMARY KEY)");
+        withRetries("CREATE TABLE orders (id int PRIMARY KEY)");
         for (int id = 0; id < 100; id++) {
             if (id == 50) {
                 DATABASE.primary().kill();
             }
-            patiently("INSERT INTO orders VALUES (" + id + ") ON CONFLICT DO NOTHING");
+            withRetries("INSERT INTO orders VALUES (" + id + ") ON CONFLICT DO NOTHING");
         }
 
         try (Connection connection = DriverManager.getConnection(DATABASE.jdbcUrl());
@@ -37,8 +37,8 @@ class OrdersTest {
         }
     }
 
-    /// What an application has to do: try again, with statements that bear it.
-    private static void patiently(String sql) throws Exception {
+    /// Retries a statement, as an application must. The statement has to be idempotent.
+    private static void withRetries(String sql) throws Exception {
         for (int tries = 0; ; tries++) {
             try (Connection connection = DriverManager.getConnection(DATABASE.jdbcUrl());
                     Statement statement = connection.createStatement()) {

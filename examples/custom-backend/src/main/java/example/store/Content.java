@@ -6,13 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the file holds: keys, and the sessions that some of them live in.
+/// The contents of the file: keys, and the sessions that own some of them.
 final class Content {
 
-    /// @param session empty for a key that stays
+    /// @param session empty for a persistent key
     record Key(String value, long revision, String session) {}
 
-    /// @param untilNanos by the clock of this run of the machine
+    /// @param untilNanos the expiry time on the monotonic clock of the current boot
     record Session(Duration ttl, long untilNanos) {}
 
     private final String run;
@@ -24,7 +24,7 @@ final class Content {
         this.run = run;
     }
 
-    /// Reads it. Sessions of an earlier run of the machine are over, since their clock is.
+    /// Parses the file. Sessions from an earlier boot have expired, because their clock was reset.
     ///
     /// @param text empty for a new file
     static Content parse(String text, String run) {
@@ -52,7 +52,7 @@ final class Content {
         return content;
     }
 
-    @SuppressWarnings("unchecked") // names are texts in JSON
+    @SuppressWarnings("unchecked") // JSON keys are strings
     private static Map<String, Object> map(Map<String, Object> tree, String name) {
         return (Map<String, Object>) tree.get(name);
     }
@@ -82,12 +82,12 @@ final class Content {
         return sessions;
     }
 
-    /// A revision that was never given before.
+    /// Returns a new revision.
     long next() {
         return ++revision;
     }
 
-    /// Ends the sessions whose time is over, and their keys with them.
+    /// Removes expired sessions and their keys.
     void expire(long nowNanos) {
         sessions.values().removeIf(session -> session.untilNanos() - nowNanos <= 0);
         keys.values().removeIf(key -> !key.session().isEmpty() && !sessions.containsKey(key.session()));

@@ -21,12 +21,12 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// A store for members that run on one machine: a file that they share. Each call is one step under the
-/// file's lock, so all that the contract asks for follows from doing things in order.
+/// A DCS for members on one host, stored in a shared file. Each call runs atomically under a file
+/// lock, which provides the ordering that the contract requires.
 final class FileStore implements KeyValueStore {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
-    private static final WriteResult CHANGED = new WriteResult.Refused("the key is not as it was expected to be");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final WriteResult CHANGED = new WriteResult.Refused("the precondition does not hold");
 
     private final SharedFile file;
     private final KeyPaths paths;
@@ -45,7 +45,8 @@ final class FileStore implements KeyValueStore {
         return new DcsCapabilities(true, DcsCapabilities.Expiry.STORE, least, least, false, false);
     }
 
-    /// One step. What can't be done is unknown to the caller, though here it is certain that nothing was.
+    /// Runs one atomic operation. A failure is reported as unknown, although here it is never
+    /// applied.
     private <R> R step(Function<Content, R> change, Function<String, R> unknown, Deadline by)
             throws InterruptedException {
         try {
@@ -165,7 +166,7 @@ final class FileStore implements KeyValueStore {
                     SessionResult granted = prolonged(content, session);
                     return ownedKey == null || isOwned(content, paths.absolute(ownedKey), session)
                             ? granted
-                            : new SessionResult.NotOwner(session, "the key is somebody else's, or gone");
+                            : new SessionResult.NotOwner(session, "the key is missing or owned by another session");
                 },
                 SessionResult.Unknown::new,
                 by);
@@ -177,17 +178,17 @@ final class FileStore implements KeyValueStore {
         return new SessionResult.Granted(session);
     }
 
-    // ---- hints
+    // ---- change notifications
 
     @Override
     public synchronized Subscription watch(WakeUps wakeUps) {
         if (watching == null && !closed) {
-            watching = Thread.ofVirtual().name("file-watch").start(this::look);
+            watching = Thread.ofVirtual().name("file-watch").start(this::poll);
         }
         return subscribers.add(wakeUps);
     }
 
-    private void look() {
+    private void poll() {
         try {
             Map<String, Revision> before = Map.of();
             while (!closed) {
@@ -199,7 +200,7 @@ final class FileStore implements KeyValueStore {
                     changed.keySet().forEach(key -> subscribers.tell(KeyPaths.hint(key)));
                     before = now;
                 }
-                TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+                TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

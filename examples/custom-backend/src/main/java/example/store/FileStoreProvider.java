@@ -8,7 +8,7 @@ import io.tamada.ha.dcs.StoreSetting;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Makes `shared_file` a section that a member's configuration may have. Tamada finds it by the file in
+/// Adds the `shared_file` section to the configuration. Tamada finds this class through
 /// `META-INF/services`.
 public final class FileStoreProvider implements DcsProvider {
 
@@ -20,7 +20,7 @@ public final class FileStoreProvider implements DcsProvider {
     @Override
     public List<StoreSetting> settings() {
         return List.of(
-                StoreSetting.of("path", StoreSetting.Kind.TEXT, "The file that all members of this machine share.")
+                StoreSetting.of("path", StoreSetting.Kind.TEXT, "The file that all members on this host share.")
                         .asRequired());
     }
 
@@ -32,7 +32,7 @@ public final class FileStoreProvider implements DcsProvider {
         }
         SharedFile file = new SharedFile(Path.of(path.toString()), context.time());
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
-        // The rules of leases and entries are written once, over the few operations of a FileStore.
+        // KeyValueDcs implements leases and cluster keys on top of the FileStore operations.
         return new KeyValueDcs(new FileStore(file, paths), context.member(), context.timings().ttl());
     }
 }

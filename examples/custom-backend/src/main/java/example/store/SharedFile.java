@@ -15,17 +15,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// The file, and a lock beside it that lets one process at a time read and write it. A process that dies
-/// loses the lock, and leaves the file as it was or as it should be.
+/// The state file, and a lock file that gives one process at a time access to it. A process that
+/// dies releases the lock and leaves either the old or the new contents.
 record SharedFile(Path path, TimeSource time) {
 
-    /// The system gives up a process's lock as soon as the process closes the file anywhere, so within a
-    /// process one thread at a time may have it open.
-    private static final Map<Path, Semaphore> TURNS = new ConcurrentHashMap<>();
+    /// The operating system releases a process's lock when the process closes any descriptor of the
+    /// file, so only one thread at a time may have it open.
+    private static final Map<Path, Semaphore> LOCKS = new ConcurrentHashMap<>();
 
-    private static final Path RUN = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /// Somebody else had the file for the whole time, or it can't be read or written.
+    /// Thrown if the lock times out, or the file cannot be read or written.
     static final class Unavailable extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -34,30 +34,30 @@ record SharedFile(Path path, TimeSource time) {
         }
     }
 
-    static Semaphore turn(Path path) {
-        return TURNS.computeIfAbsent(path.toAbsolutePath(), _ -> new Semaphore(1));
+    static Semaphore lockOf(Path path) {
+        return LOCKS.computeIfAbsent(path.toAbsolutePath(), _ -> new Semaphore(1));
     }
 
-    /// Does something to what the file holds, as one step for everybody else.
+    /// Applies a change to the contents atomically.
     <R> R step(Function<Content, R> change, Deadline by) throws Unavailable, InterruptedException {
-        if (!turn(path).tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new Unavailable(path + " was in use all the time");
+        if (!lockOf(path).tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new Unavailable("timed out waiting for " + path);
         }
         try {
-            return alone(change, by);
+            return underFileLock(change, by);
         } finally {
-            turn(path).release();
+            lockOf(path).release();
         }
     }
 
-    private <R> R alone(Function<Content, R> change, Deadline by) throws Unavailable, InterruptedException {
+    private <R> R underFileLock(Function<Content, R> change, Deadline by) throws Unavailable, InterruptedException {
         try (FileChannel lock = FileChannel.open(
                         path.resolveSibling(path.getFileName() + ".lock"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
                 FileLock _ = locked(lock, by)) {
             String before = Files.exists(path) ? Files.readString(path) : "";
-            Content content = Content.parse(before, Files.readString(RUN).strip());
+            Content content = Content.parse(before, Files.readString(BOOT_ID).strip());
             content.expire(time.nanos());
             R result = change.apply(content);
             String after = content.toString();
@@ -80,6 +80,6 @@ record SharedFile(Path path, TimeSource time) {
             }
             TimeUnit.MILLISECONDS.sleep(2);
         }
-        throw new Unavailable(path + " was locked all the time");
+        throw new Unavailable("timed out waiting for the lock on " + path);
     }
 }

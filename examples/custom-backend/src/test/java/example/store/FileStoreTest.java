@@ -14,20 +14,20 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract that every store passes. All there is to do is to say how a store is opened, how time goes
-/// by, and how the store is made to fall silent.
+/// Runs the contract tests that every backend must pass. The harness only defines how to open the
+/// DCS, advance time, and make the DCS unreachable.
 class FileStoreTest extends DcsContract {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Override
     protected DcsHarness newHarness() {
-        return new Harness(folder.resolve("store.json"));
+        return new Harness(directory.resolve("store.json"));
     }
 
     private static final class Harness implements DcsHarness {
         private final Path path;
-        private final AtomicLong leaps = new AtomicLong();
+        private final AtomicLong offset = new AtomicLong();
         private boolean silenced;
 
         Harness(Path path) {
@@ -46,13 +46,13 @@ class FileStoreTest extends DcsContract {
             return new KeyValueDcs(new FileStore(new SharedFile(path, time()), paths), member, ttl);
         }
 
-        /// The machine's clock, which [#pass] lets leap.
+        /// The system clock, which [#pass] advances.
         @Override
         public TimeSource time() {
             return new TimeSource() {
                 @Override
                 public long nanos() {
-                    return System.nanoTime() + leaps.get();
+                    return System.nanoTime() + offset.get();
                 }
 
                 @Override
@@ -64,16 +64,16 @@ class FileStoreTest extends DcsContract {
 
         @Override
         public void pass(Duration duration) {
-            leaps.addAndGet(duration.toNanos());
+            offset.addAndGet(duration.toNanos());
         }
 
-        /// Whoever uses the file and doesn't let go of it silences the store for all others.
+        /// Holding the file makes the DCS unreachable for all other users.
         @Override
         public void silence(boolean silent) {
             if (silent && !silenced) {
-                SharedFile.turn(path).acquireUninterruptibly();
+                SharedFile.lockOf(path).acquireUninterruptibly();
             } else if (!silent && silenced) {
-                SharedFile.turn(path).release();
+                SharedFile.lockOf(path).release();
             }
             silenced = silent;
         }
