@@ -12,7 +12,7 @@
   <artifactId>tamada-agent-cli</artifactId>
 
   <name>Tamada agent</name>
-  <description>`tamada`: a node with a command line, a log and signal handling</description>
+  <description>The tamada command: a node with a command line, logging and signal handling</description>
 
   <properties>
     <module.name>io.tamada.agent</module.name>
@@ -23,7 +23,7 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-node</artifactId>
     </dependency>
-    <!-- Backends are found by ServiceLoader and never named in code; optional, because users of this artifact choose theirs. -->
+    <!-- Backends are found by ServiceLoader and never named in code; they are optional, so that users of this artifact can choose. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-raft</artifactId>
@@ -54,7 +54,7 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- Libraries that log by SLF4J write into java.util.logging. -->
+    <!-- Libraries that log through SLF4J write to java.util.logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

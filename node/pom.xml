@@ -12,7 +12,7 @@
   <artifactId>tamada-node</artifactId>
 
   <name>Tamada node</name>
-  <description>A complete, fenced member of a cluster, to embed in a Java program</description>
+  <description>A complete cluster member, including fencing, to embed in a Java application</description>
 
   <properties>
     <module.name>io.tamada.node</module.name>
@@ -48,7 +48,7 @@
       <artifactId>tamada-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The samples name every backend. -->
+    <!-- The sample configurations use every backend. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-raft</artifactId>
@@ -81,7 +81,7 @@
     </dependency>
   </dependencies>
 
-  <!-- The tests run on the class path: they bring service providers and an HTTP server of their own. -->
+  <!-- The tests run on the class path: they have their own service providers and HTTP server. -->
   <build>
     <plugins>
       <plugin>

@@ -11,8 +11,8 @@
 
   <artifactId>tamada-testkit-cluster</artifactId>
 
-  <name>Tamada cluster for tests</name>
-  <description>A PostgreSQL cluster that fails over, for the tests of applications: a JUnit extension</description>
+  <name>Tamada test cluster</name>
+  <description>A JUnit extension that runs a PostgreSQL cluster with automatic failover for application tests</description>
 
   <properties>
     <module.name>io.tamada.testkit.cluster</module.name>

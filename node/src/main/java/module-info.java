@@ -1,5 +1,5 @@
-/// A complete, fenced member of a cluster, to embed in a Java program.
-// The agent is built later, so the compiler doesn't know it yet.
+/// A complete cluster member, including fencing, to embed in a Java application.
+// The agent module is built later, so the compiler cannot resolve it yet.
 @SuppressWarnings("module")
 module io.tamada.node {
     requires transitive io.tamada.configuration;

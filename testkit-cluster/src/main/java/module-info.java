@@ -1,4 +1,4 @@
-/// A PostgreSQL cluster that fails over, for the tests of applications.
+/// A PostgreSQL cluster with automatic failover for application tests.
 module io.tamada.testkit.cluster {
     requires io.tamada.dcs;
     requires io.tamada.pg;
@@ -6,7 +6,7 @@ module io.tamada.testkit.cluster {
     requires io.tamada.testkit;
     requires static org.jspecify;
     requires transitive io.tamada.ha;
-    // For what a test does with the cluster's URL.
+    // Tests connect to the cluster with JDBC.
     requires transitive java.sql;
     requires transitive org.junit.jupiter.api;
 

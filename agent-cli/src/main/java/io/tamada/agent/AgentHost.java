@@ -10,7 +10,7 @@ import java.io.PrintStream;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the `tamada` process adds to a node: its log, and notifications to systemd.
+/// Adds logging and systemd notifications to the node in the `tamada` process.
 final class AgentHost implements NodeHost, AutoCloseable {
 
     private final PrintStream err;
@@ -35,11 +35,11 @@ final class AgentHost implements NodeHost, AutoCloseable {
                 open.configure(settings, redactor);
             }
         } catch (IOException e) {
-            throw new IOException("log.dir: the log can't be written: " + e, e);
+            throw new IOException("log.dir: cannot write the log file: " + e, e);
         }
     }
 
-    /// Only now is the service ready: an earlier SIGHUP would end the process.
+    /// Reports readiness. Any earlier, a SIGHUP would terminate the process.
     void signalsAreHandled() {
         handlesSignals = true;
         ready();
@@ -74,7 +74,7 @@ final class AgentHost implements NodeHost, AutoCloseable {
         return open == null ? 0 : open.recordsLost();
     }
 
-    /// Ends the log.
+    /// Flushes and closes the log.
     ///
     /// @return whether every line was written
     boolean finishLog() {

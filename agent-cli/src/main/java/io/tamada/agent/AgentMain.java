@@ -18,19 +18,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The program `tamada`.
+/// The entry point of the `tamada` command.
 public final class AgentMain {
 
-    /// Everything went as asked.
+    /// Success.
     static final int OK = 0;
 
-    /// The configuration or the machine won't do.
+    /// Invalid configuration or failed preflight check.
     static final int REFUSED = 1;
 
-    /// The command line means nothing.
+    /// Invalid command line.
     static final int USAGE = 2;
 
-    /// Stopped as asked, but not every line of the log could be written.
+    /// Clean shutdown, but some log lines could not be written.
     static final int LOG_INCOMPLETE = 5;
 
     private static final System.Logger LOG = System.getLogger(AgentMain.class.getName());
@@ -66,7 +66,7 @@ public final class AgentMain {
         Options options;
         try {
             options = Options.parse(arguments);
-        } catch (Options.WrongUsage e) {
+        } catch (Options.UsageException e) {
             err.println("tamada: " + e.getMessage() + "; see tamada --help");
             return USAGE;
         }
@@ -140,7 +140,7 @@ public final class AgentMain {
             if (!Signals.handle(signal -> stop(node, signal), () -> reload(node))) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "This JVM hands no signals over: TERM ends the agent at once");
+                        "Signal handling is not available in this JVM; SIGTERM terminates the agent without a graceful shutdown");
             }
             host.signalsAreHandled();
             int code = node.awaitTermination();
@@ -154,7 +154,7 @@ public final class AgentMain {
     }
 
     private static void stop(TamadaNode node, String signal) {
-        LOG.log(System.Logger.Level.INFO, "Stopping: signal {0}", signal);
+        LOG.log(System.Logger.Level.INFO, "Received SIG{0}; shutting down", signal);
         node.stop();
     }
 
@@ -162,7 +162,7 @@ public final class AgentMain {
         try {
             node.reload();
         } catch (NodeException e) {
-            // The node has logged it, and goes on with the old configuration.
+            // The node has logged the error and keeps the previous configuration.
         }
     }
 

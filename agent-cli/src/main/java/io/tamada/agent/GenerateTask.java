@@ -17,13 +17,13 @@ import java.sql.SQLException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `--generate-sample-config` and `--generate-config`.
+/// Implements `--generate-sample-config` and `--generate-config`.
 record GenerateTask(
         PrintStream out, PrintStream err, Map<String, String> environment, DcsProviders providers) {
 
     private static final String HEAD =
             """
-            # What says #FIXME is to be filled in; tamada --validate-config FILE tells what is left.
+            # Replace every #FIXME. Run tamada --validate-config FILE to list the remaining ones.
             """;
 
     int run(Options options) {
@@ -45,12 +45,12 @@ record GenerateTask(
         } catch (IllegalArgumentException | SQLException e) {
             err.println("tamada: " + String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " "));
         } catch (IOException e) {
-            err.println("tamada: " + options.file() + ": can't be written: " + e);
+            err.println("tamada: cannot write " + options.file() + ": " + e);
         }
         return AgentMain.REFUSED;
     }
 
-    // It is null where the Java runtime is a small one.
+    // The console is null in a minimal Java runtime.
     @SuppressWarnings("SystemConsoleNull")
     private static @Nullable String typedPassword() {
         Console console = System.console();
@@ -59,7 +59,7 @@ record GenerateTask(
         return typed == null ? null : new String(typed);
     }
 
-    /// For its owner alone: there are passwords in it.
+    /// Creates the file readable only by its owner, because it contains passwords.
     private void write(String text, @Nullable Path file) throws IOException {
         if (file == null) {
             out.print(text);

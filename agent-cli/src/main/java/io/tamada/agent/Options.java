@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The command line, understood.
+/// The parsed command line.
 ///
-/// @param file the configuration; null for the environment alone
-/// @param ignoreListenPort a port in use is no finding
-/// @param print write the configuration when it is valid
-/// @param json write for programs rather than for people
-/// @param dsn the server to make a configuration from; null for what libpq's variables say
+/// @param file the configuration; null to use only the environment
+/// @param ignoreListenPort whether to ignore ports that are in use
+/// @param print whether to print a valid configuration
+/// @param json whether to print JSON instead of text
+/// @param dsn the server to generate a configuration from; null to use the libpq variables
 record Options(
         Task task,
         @Nullable Path file,
@@ -40,36 +40,49 @@ record Options(
             Usage: tamada [OPTION]... [CONFIG.yml|DIRECTORY]
                    tamada doctor [--json] [CONFIG.yml|DIRECTORY]
 
-            Keeps a PostgreSQL server highly available: runs it, and decides together with the other
-            members which of them is the primary.
+            Runs a PostgreSQL server as a member of a high-availability cluster. The members
+            elect a primary and fail over automatically.
 
-            The configuration is one YAML file, or a directory whose *.yml and *.yaml files are laid over
-            each other in the order of their names. Without one it comes from PATRONI_CONFIGURATION (a whole
-            document) or from single PATRONI_... variables; TAMADA_... means the same and wins.
-            Variables always win over files.
+            The configuration is a YAML file, or a directory whose *.yml and *.yaml files are
+            merged in name order. Without this argument, it is read from PATRONI_CONFIGURATION
+            (a complete YAML document) or from individual PATRONI_* variables. Variables
+            override files, and TAMADA_* variables override their PATRONI_* equivalents.
 
-              --validate-config        check the configuration, tell everything that is wrong with it, and exit
-              --ignore-listen-port, -i with --validate-config: a port in use is not an error
-              --print, -p              with --validate-config: write the configuration when it is valid
-              doctor                   look at the machine, the store and the other members, too, change nothing,
-                                       and tell what will not work, why it matters and what to do; then exit
-              --json                   with doctor: the same as a JSON list
+            Commands:
+              doctor                    check the configuration, the host, the DCS and the other
+                                        members without changing anything; report each problem
+                                        with its consequence and fix
+
+            Options:
+              --json                    with doctor: print the findings as a JSON array
+              --validate-config         check the configuration, report all errors, and exit
+              --ignore-listen-port, -i  with --validate-config: ignore ports that are in use
+              --print, -p               with --validate-config: print the configuration if valid
               --generate-sample-config [FILE]
-                                       write a template to be filled in, and exit
-              --generate-config [FILE] write a configuration made from a running PostgreSQL, and exit
-              --dsn DSN                with --generate-config: where it is, as psql is told; else PGHOST and its like
-              --describe-settings      print all settings, in Markdown, and exit
-              --version                print the version and exit
-              --help, -h               print this and exit
+                                        write a sample configuration, and exit
+              --generate-config [FILE]  generate a configuration from a running server, and exit
+              --dsn DSN                 with --generate-config: the libpq connection string
+                                        (default: PGHOST and the other libpq variables)
+              --describe-settings       print the settings reference in Markdown, and exit
+              --version                 print the version, and exit
+              --help, -h                print this help, and exit
 
             Examples:
               tamada /etc/tamada/node.yml
               tamada --validate-config /etc/tamada/node.yml
               tamada doctor /etc/tamada/node.yml
 
-            Signals: TERM or INT stops gracefully, HUP reloads the configuration.
-            Exit codes: 0 stopped as asked; 1 the configuration or the machine won't do; 2 wrong command line; 3 the doctor has nothing
-            but warnings; 4 an error of the agent's own: it may be started again; 5 stopped as asked, and the end of the log is lost.
+            Signals:
+              SIGTERM, SIGINT  shut down gracefully
+              SIGHUP           reload the configuration
+
+            Exit codes:
+              0  success or clean shutdown
+              1  invalid configuration or failed preflight check
+              2  invalid command line
+              3  doctor found only warnings
+              4  internal error; the agent can be restarted
+              5  clean shutdown, but the last log lines could not be written
             """;
 
     private static final Map<String, Task> TASKS =
@@ -83,10 +96,10 @@ record Options(
                     "--describe-settings", Task.DESCRIBE,
                     "doctor", Task.DOCTOR);
 
-    /// Reads arguments.
+    /// Parses the arguments.
     ///
-    /// @throws WrongUsage for arguments that mean nothing
-    static Options parse(List<String> arguments) throws WrongUsage {
+    /// @throws UsageException if they are invalid
+    static Options parse(List<String> arguments) throws UsageException {
         Set<Task> tasks = EnumSet.noneOf(Task.class);
         Path file = null;
         String dsn = null;
@@ -112,11 +125,11 @@ record Options(
                         continue;
                     }
                     if (argument.startsWith("-") && argument.length() > 1) {
-                        throw new WrongUsage("unknown option " + argument);
+                        throw new UsageException("unknown option " + argument);
                     }
                     if (file != null) {
-                        throw new WrongUsage(
-                                "more than one configuration given; put several files into a directory");
+                        throw new UsageException(
+                                "only one configuration can be given; to use several files, put them in a directory");
                     }
                     file = path(argument);
                 }
@@ -124,51 +137,51 @@ record Options(
         }
         Task task = only(tasks);
         if ((task == Task.RUN || task == Task.DOCTOR) && (ignorePort || print)) {
-            throw new WrongUsage("--ignore-listen-port and --print go with --validate-config");
+            throw new UsageException("--ignore-listen-port and --print require --validate-config");
         }
         if (dsn != null && task != Task.GENERATE) {
-            throw new WrongUsage("--dsn goes with --generate-config");
+            throw new UsageException("--dsn requires --generate-config");
         }
         if (json && task != Task.DOCTOR) {
-            throw new WrongUsage("--json goes with doctor");
+            throw new UsageException("--json requires the doctor command");
         }
         return new Options(task, file, ignorePort, print, json, dsn);
     }
 
-    private static Task only(Set<Task> tasks) throws WrongUsage {
+    private static Task only(Set<Task> tasks) throws UsageException {
         for (Task first : List.of(Task.HELP, Task.VERSION)) {
             if (tasks.contains(first)) {
                 return first;
             }
         }
         if (tasks.size() > 1) {
-            throw new WrongUsage(
-                    "give only one of doctor, --validate-config, --generate-sample-config,"
-                            + " --generate-config and --describe-settings");
+            throw new UsageException(
+                    "specify only one of doctor, --validate-config, --generate-sample-config, --generate-config and --describe-settings");
         }
         return tasks.isEmpty() ? Task.RUN : tasks.iterator().next();
     }
 
-    private static String value(Iterator<String> rest) throws WrongUsage {
+    private static String value(Iterator<String> rest) throws UsageException {
         if (!rest.hasNext()) {
-            throw new WrongUsage("--dsn needs a value, for example: 'host=10.0.0.1 user=postgres'");
+            throw new UsageException(
+                    "--dsn requires a value, for example: 'host=10.0.0.1 user=postgres'");
         }
         return rest.next();
     }
 
-    private static Path path(String argument) throws WrongUsage {
+    private static Path path(String argument) throws UsageException {
         try {
             return Path.of(argument);
         } catch (InvalidPathException e) {
-            throw new WrongUsage("'" + argument + "' is not a path");
+            throw new UsageException("'" + argument + "' is not a valid path");
         }
     }
 
-    /// A command line that means nothing.
-    static final class WrongUsage extends Exception {
+    /// Thrown for an invalid command line.
+    static final class UsageException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        WrongUsage(String message) {
+        UsageException(String message) {
             super(message);
         }
     }

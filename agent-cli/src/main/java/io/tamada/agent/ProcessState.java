@@ -6,15 +6,15 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Changes what this process has inherited and Java cannot change, through the C library.
+/// Changes inherited process state that Java has no API for, through the C library.
 final class ProcessState {
 
     private ProcessState() {}
 
-    /// Stops ignoring a signal. The signal gets a handler that does nothing, because the default
-    /// action would end the process before the caller has installed its own.
+    /// Stops ignoring a signal. The signal gets a no-op handler, because the default action would
+    /// terminate the process before the caller has installed its own.
     ///
-    /// @return false where native calls are not permitted
+    /// @return false if native access is denied
     static boolean stopIgnoring(int signal) {
         return Linker.nativeLinker()
                 .defaultLookup()
@@ -31,10 +31,10 @@ final class ProcessState {
                 .isPresent();
     }
 
-    /// Sets a variable for this process and its children. Java copies the environment at its first
-    /// use, so this has to come before that.
+    /// Sets an environment variable for this process and its children. Call it before the first use
+    /// of the environment, when Java copies it.
     ///
-    /// @return false where native calls are not permitted
+    /// @return false if native access is denied
     static boolean setVariable(String name, String value) {
         try (Arena arena = Arena.ofConfined()) {
             return call(

@@ -5,20 +5,19 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
 
-/// What the operating system asks of this process: stop (TERM, INT) or reload (HUP).
+/// Handles the signals for shutdown (TERM, INT) and reload (HUP).
 ///
-/// The JVM's own way, a shutdown hook, can't tell HUP from TERM and ends the process with a code
-/// other than 0 after a stop that went well; `sun.misc.Signal` of the module `jdk.unsupported` is
-/// what the JDK itself keeps for this. It is called by reflection, for the compiler has a warning
-/// about it that can't be switched off.
+/// A shutdown hook cannot distinguish HUP from TERM, and exits with a nonzero code after a clean
+/// shutdown. The JDK keeps `sun.misc.Signal` in the module `jdk.unsupported` for this purpose. It
+/// is called by reflection, because the compiler warning about it cannot be suppressed.
 final class Signals {
 
     private Signals() {}
 
-    /// Calls these from a thread of the JVM's own whenever a signal arrives.
+    /// Installs the handlers, which run on a JVM thread.
     ///
-    /// @param stop gets the signal's name
-    /// @return false when this JVM can't: signals then do what they do by default
+    /// @param stop receives the signal name
+    /// @return false if this JVM does not support it; signals then keep their default action
     static boolean handle(Consumer<String> stop, Runnable reload) {
         try {
             on("TERM", () -> stop.accept("TERM"));
@@ -30,7 +29,7 @@ final class Signals {
         }
     }
 
-    /// A proxy is equal to nothing but itself.
+    /// The proxy uses identity equality.
     @SuppressWarnings("ReferenceEquality")
     private static void on(String name, Runnable action) throws ReflectiveOperationException {
         Class<?> signal = Class.forName("sun.misc.Signal");
@@ -51,8 +50,8 @@ final class Signals {
                         Signals.class.getClassLoader(), new Class<?>[] {handler}, calls);
         Object which = signal.getConstructor(String.class).newInstance(name);
         Method handle = signal.getMethod("handle", signal, handler);
-        // The JVM installs no handler for a signal that was ignored at its start, as under nohup.
-        // An ignored INT stays so: it keeps the terminal's Ctrl-C from a background job.
+        // The JVM installs no handler for a signal that was ignored at startup, as under nohup. An
+        // ignored INT stays ignored, which shields a background job from Ctrl-C.
         if (handle.invoke(null, which, proxy) == handler.getField("SIG_IGN").get(null)
                 && !name.equals("INT")
                 && ProcessState.stopIgnoring((int) signal.getMethod("getNumber").invoke(which))) {

@@ -10,12 +10,10 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the service manager how far the agent is, by datagrams to the socket that `NOTIFY_SOCKET`
-/// names.
+/// Reports the state of the agent to systemd by sending datagrams to `NOTIFY_SOCKET`.
 ///
-/// Java has unix sockets only for streams; so this calls `socket`, `sendto` and `close` of the C
-/// library. Without the variable, or where native calls are not permitted, nothing is sent and
-/// nothing is wrong.
+/// Java supports only Unix-domain stream sockets, so this class calls `socket`, `sendto` and
+/// `close` in the C library. It does nothing if the variable is not set or native access is denied.
 public final class SystemdNotifier {
 
     private static final int AF_UNIX = 1;
@@ -26,11 +24,13 @@ public final class SystemdNotifier {
 
     private final byte[] path;
 
-    /// @param socket the value of `NOTIFY_SOCKET`; null when there is none
+    /// Creates a notifier.
+    ///
+    /// @param socket the value of `NOTIFY_SOCKET`, or null
     public SystemdNotifier(@Nullable String socket) {
         byte[] bytes = socket == null ? new byte[0] : socket.getBytes(StandardCharsets.UTF_8);
         this.path = bytes.length <= PATH_MAX ? bytes : new byte[0];
-        // The abstract namespace: its names begin with a zero byte, written as @.
+        // A name in the abstract namespace starts with a zero byte, written as @.
         if (path.length > 0 && path[0] == '@') {
             path[0] = 0;
         }
@@ -48,7 +48,9 @@ public final class SystemdNotifier {
         send("STOPPING=1");
     }
 
-    /// @return true when it was handed to the socket
+    /// Sends one datagram.
+    ///
+    /// @return true if the socket accepted it
     @SuppressWarnings("restricted")
     private boolean send(String text) {
         if (path.length == 0) {
@@ -97,12 +99,12 @@ public final class SystemdNotifier {
             int closed = (int) close.invokeExact(descriptor);
             return sent == message.length && closed == 0;
         } catch (Throwable e) {
-            // Denied native access comes as an Error; the agent does without.
+            // Denied native access throws an Error. The agent runs without notifications.
             return false;
         }
     }
 
-    /// The clock that the service manager compares with; no other will do.
+    /// Reads CLOCK_MONOTONIC, the clock that systemd compares the timestamp with.
     @SuppressWarnings("restricted")
     private static long monotonicMicros() {
         try (Arena arena = Arena.ofConfined()) {

@@ -1,6 +1,5 @@
-/// The agent: reads the configuration, checks what can be checked before anything is changed, and
-/// wires one store, the PostgreSQL manager and the REST API into the engine. No failover logic
-/// lives here.
+/// The `tamada` command: runs a node and adds the command line, logging, signal handling and
+/// systemd notifications. It contains no failover logic.
 @NullMarked
 package io.tamada.agent;
 

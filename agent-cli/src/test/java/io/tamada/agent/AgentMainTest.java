@@ -224,7 +224,7 @@ class AgentMainTest {
     @Test
     void anAddressOfAnotherMachineIsNamed() throws IOException {
         assertThat(validate(yaml().replaceFirst("listen: 127.0.0.1", "listen: 192.0.2.77")))
-                .contains("'192.0.2.77' is not an address of this machine");
+                .contains("'192.0.2.77' is not an address of this host");
     }
 
     @Test
@@ -232,14 +232,14 @@ class AgentMainTest {
         Files.delete(programs.resolve("initdb"));
 
         assertThat(validate(yaml()))
-                .contains("PostgreSQL's programs initdb are not in '" + programs + "'");
+                .contains("the PostgreSQL executables initdb were not found in '" + programs + "'");
     }
 
     @Test
     void aDataDirectoryThatCantBeUsedIsNamed() throws IOException {
         Files.createFile(directory.resolve("data"));
 
-        assertThat(validate(yaml())).contains("is a file; give a directory");
+        assertThat(validate(yaml())).contains("is a file; specify a directory");
     }
 
     @Test

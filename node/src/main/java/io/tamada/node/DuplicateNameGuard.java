@@ -32,43 +32,51 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// A store that first makes sure that no other agent runs under this member's name.
+/// A DCS wrapper that stops the agent at startup if another agent runs under this member's name.
 ///
-/// The check is made with the first view that the store gives, before anybody sees it: so
-/// PostgreSQL can be looked at and served while the store is silent, and yet nothing is written
-/// under a name that is taken. Once it has failed, nothing gets through.
+/// The check runs once, on the first successful read, before the HA loop sees the result.
+/// PostgreSQL can therefore be monitored while the DCS is unreachable, but nothing is written under
+/// a name that is in use. After a failed check, all reads and writes fail.
+///
+/// This is Patroni's check: it calls the REST API in the existing member key, so it also detects a
+/// Patroni member. The `DuplicateName` rule of the HA policy complements it. That rule runs in
+/// every HA cycle, makes no request, and compares the host and data directory that Tamada members
+/// publish in their key. It waits for the key to expire before it exits.
 final class DuplicateNameGuard implements DistributedConfigStore {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-    private static final String TAKEN = "there is already a node of this name";
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final String TAKEN = "another node with this name is already running";
 
     private final DistributedConfigStore store;
     private final PeerClient peers;
     private final MemberName name;
     private final RestSettings own;
-    private final Runnable onTwin;
-    private volatile Standing standing = Standing.UNKNOWN;
+    private final Runnable onDuplicate;
+    private volatile NameState state = NameState.UNKNOWN;
     private volatile boolean hasRead;
 
-    private enum Standing {
+    private enum NameState {
         UNKNOWN,
-        ALONE,
-        TWIN
+        UNIQUE,
+        DUPLICATE
     }
 
-    /// @param own where this agent itself answers, so that it doesn't take itself for another
-    /// @param onTwin is called once when the name is taken; must return at once
+    /// Wraps `store`.
+    ///
+    /// @param own the REST settings of this agent, so that it does not mistake itself for a
+    ///   duplicate
+    /// @param onDuplicate called once when the name is in use; must not block
     DuplicateNameGuard(
             DistributedConfigStore store,
             PeerClient peers,
             MemberName name,
             RestSettings own,
-            Runnable onTwin) {
+            Runnable onDuplicate) {
         this.store = store;
         this.peers = peers;
         this.name = name;
         this.own = own;
-        this.onTwin = onTwin;
+        this.onDuplicate = onDuplicate;
     }
 
     @Override
@@ -81,9 +89,9 @@ final class DuplicateNameGuard implements DistributedConfigStore {
         ReadResult result = store.read(by);
         boolean firstRead = !hasRead;
         hasRead = true;
-        return switch (standing) {
-            case ALONE -> result;
-            case TWIN -> new ReadResult.Unknown(TAKEN);
+        return switch (state) {
+            case UNIQUE -> result;
+            case DUPLICATE -> new ReadResult.Unknown(TAKEN);
             case UNKNOWN ->
                     result instanceof ReadResult.Seen(ClusterView view)
                             ? checked(view, result, firstRead, by)
@@ -93,60 +101,60 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
-        return standing == Standing.ALONE ? store.readRecent(by) : read(by);
+        return state == NameState.UNIQUE ? store.readRecent(by) : read(by);
     }
 
     private synchronized ReadResult checked(
             ClusterView view, ReadResult result, boolean firstRead, Deadline by)
             throws InterruptedException {
-        if (standing == Standing.UNKNOWN) {
+        if (state == NameState.UNKNOWN) {
             MemberStatus entry = view.member(name);
             String apiUrl = entry == null ? null : entry.apiUrl();
             boolean taken =
                     apiUrl != null
                             && !apiUrl.equals(own.apiUrl())
                             && peers.isAlive(
-                                    new Peer(name, apiUrl), Deadline.after(by.source(), PATIENCE))
-                            && !leadsHere(apiUrl);
-            // The engine recognises a twin that publishes its location.
+                                    new Peer(name, apiUrl), Deadline.after(by.source(), TIMEOUT))
+                            && !reachesThisAgent(apiUrl);
+            // A duplicate that publishes its location is left to the DuplicateName rule.
             taken =
                     taken
                             || (apiUrl != null
                                     && firstRead
                                     && Objects.requireNonNull(entry).location().isEmpty()
                                     && answersAsRunning(new Peer(name, apiUrl), by));
-            standing = taken ? Standing.TWIN : Standing.ALONE;
+            state = taken ? NameState.DUPLICATE : NameState.UNIQUE;
             if (taken) {
-                onTwin.run();
+                onDuplicate.run();
             }
         }
-        return standing == Standing.ALONE ? result : new ReadResult.Unknown(TAKEN);
+        return state == NameState.UNIQUE ? result : new ReadResult.Unknown(TAKEN);
     }
 
-    /// Finds a twin with the same address. Before its first read this agent has not looked at
-    /// PostgreSQL, so an answer with a WAL position is not its own.
+    /// Detects a duplicate with the same address. Before its first read this agent has not probed
+    /// PostgreSQL, so a response with a WAL position comes from another agent.
     private boolean answersAsRunning(Peer peer, Deadline by) throws InterruptedException {
-        return peers.ask(List.of(peer), Deadline.after(by.source(), PATIENCE)).get(name)
+        return peers.ask(List.of(peer), Deadline.after(by.source(), TIMEOUT)).get(name)
                 instanceof PeerAnswer.Answered;
     }
 
-    /// Whether an address that this member was known by before its last start is still its own: the
-    /// answer then was ours.
-    private boolean leadsHere(String apiUrl) {
+    /// Whether the address that this member published before its last start still reaches this
+    /// agent. If so, the response came from this agent.
+    private boolean reachesThisAgent(String apiUrl) {
         HostPort listen = own.listen();
         try {
             UrlHost url = UrlHost.of(URI.create(apiUrl));
             if (url == null || url.port() != listen.port()) {
                 return false;
             }
-            InetAddress heard =
+            InetAddress bound =
                     InetAddress.getByName(listen.host().isEmpty() ? "0.0.0.0" : listen.host());
-            for (InetAddress asked : InetAddress.getAllByName(url.host())) {
+            for (InetAddress published : InetAddress.getAllByName(url.host())) {
                 boolean here =
-                        heard.isAnyLocalAddress()
-                                ? NetworkInterface.getByInetAddress(asked) != null
-                                : heard.equals(asked);
-                if (here || asked.isAnyLocalAddress()) {
+                        bound.isAnyLocalAddress()
+                                ? NetworkInterface.getByInetAddress(published) != null
+                                : bound.equals(published);
+                if (here || published.isAnyLocalAddress()) {
                     return true;
                 }
             }
@@ -157,7 +165,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     }
 
     private boolean isClosed() {
-        return standing != Standing.ALONE;
+        return state != NameState.UNIQUE;
     }
 
     @Override

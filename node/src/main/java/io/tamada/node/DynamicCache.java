@@ -23,24 +23,25 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of the dynamic configuration beside the data, `patroni.dynamic.json`: in force until the
-/// store has answered, and what a leader restores when the store has lost it.
+/// Keeps a copy of the dynamic configuration in `patroni.dynamic.json` in the data directory. The
+/// copy applies until the DCS responds, and a leader restores it if the DCS has lost the
+/// configuration.
 final class DynamicCache implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(DynamicCache.class.getName());
 
-    /// What couldn't be written is tried again after so long, if nothing happens before.
-    private static final long AGAIN_SECONDS = 60;
+    /// The retry interval for a failed write. An HA event triggers an earlier retry.
+    private static final long RETRY_SECONDS = 60;
 
     private final Path dataDir;
-    private final Semaphore news = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean closed;
 
     DynamicCache(Path dataDir) {
         this.dataDir = dataDir;
     }
 
-    /// What was kept; empty when there is nothing that can be used.
+    /// Returns the saved configuration; empty if it is missing or invalid.
     Optional<ConfigDocument> read() {
         Path file = dataDir.resolve(PostgresSettings.DYNAMIC_COPY);
         try {
@@ -52,16 +53,16 @@ final class DynamicCache implements AutoCloseable {
         } catch (IOException | JsonException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} can''t be read and is ignored: {1}",
+                    "Ignoring {0} because it cannot be read: {1}",
                     file,
                     e.getMessage());
             return Optional.empty();
         }
     }
 
-    /// Keeps the copy up to date with what is in force, until closed.
+    /// Keeps the copy in sync with the effective configuration until closed.
     void follow(HaNode node) {
-        Subscription events = node.listen(_ -> news.release());
+        Subscription events = node.listen(_ -> wakeUps.release());
         Thread.ofVirtual()
                 .name("dynamic-cache")
                 .start(() -> {
@@ -79,8 +80,8 @@ final class DynamicCache implements AutoCloseable {
                                     && write(current)) {
                                 written = current;
                             }
-                            boolean _ = news.tryAcquire(AGAIN_SECONDS, TimeUnit.SECONDS);
-                            news.drainPermits();
+                            boolean _ = wakeUps.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
+                            wakeUps.drainPermits();
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -88,7 +89,7 @@ final class DynamicCache implements AutoCloseable {
                 });
     }
 
-    /// With the timings as they are in force.
+    /// Returns the dynamic configuration with the effective timings.
     private static ConfigDocument adjusted(HaStatus status) {
         HaTimings timings = status.settings().timings();
         Map<String, @Nullable Object> root =
@@ -121,7 +122,7 @@ final class DynamicCache implements AutoCloseable {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} can''t be written: {1}",
+                    "Failed to write {0}: {1}",
                     dataDir.resolve(PostgresSettings.DYNAMIC_COPY),
                     e.toString());
             deleteQuietly(temporary);
@@ -135,13 +136,13 @@ final class DynamicCache implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.DEBUG, "{0} is left behind: {1}", file, e.toString());
+            LOG.log(System.Logger.Level.DEBUG, "Failed to delete {0}: {1}", file, e.toString());
         }
     }
 
     @Override
     public void close() {
         closed = true;
-        news.release();
+        wakeUps.release();
     }
 }

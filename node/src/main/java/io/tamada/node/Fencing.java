@@ -9,7 +9,8 @@ import io.tamada.pg.guard.MachineWatchdog;
 import io.tamada.pg.guard.WatchdogSettings;
 import java.util.Locale;
 
-/// What stops PostgreSQL or the machine when this agent can't, as the configuration has it.
+/// The configured lease guard and watchdog, which stop PostgreSQL or reset the host when the agent
+/// cannot.
 final class Fencing {
 
     private final LeaseGuard guard;
@@ -20,7 +21,7 @@ final class Fencing {
         this.watchdog = watchdog;
     }
 
-    /// Puts it on duty.
+    /// Starts the lease guard and sets up the watchdog.
     static Fencing start(LocalConfiguration local, PostgresSettings postgres, TimeSource time)
             throws InterruptedException {
         MachineWatchdog watchdog = new MachineWatchdog(watchdogSettings(local), time);
@@ -34,7 +35,7 @@ final class Fencing {
         return Watchdog.both(guard, watchdog);
     }
 
-    /// What a changed configuration says of the watchdog.
+    /// Applies the watchdog settings of a reloaded configuration.
     void reload(LocalConfiguration local) {
         watchdog.reload(watchdogSettings(local));
     }

@@ -10,8 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Calls the application's listeners on a thread of their own, so that they can't delay the HA
-/// loop.
+/// Calls the application's listeners on a separate thread, so that they cannot delay the HA loop.
 final class Listeners implements HaListener, AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
@@ -50,7 +49,7 @@ final class Listeners implements HaListener, AutoCloseable {
         }
     }
 
-    /// Events that are queued are still delivered.
+    /// Stops accepting events. Queued events are still delivered.
     @Override
     public void close() {
         thread.shutdown();

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is in force: the local configuration laid over the dynamic one, anew whenever one of them
-/// changes.
+/// The effective settings: the local configuration merged over the dynamic configuration. They are
+/// recomputed when either changes.
 final class LiveSettings {
 
     private static final System.Logger LOG = System.getLogger(LiveSettings.class.getName());
@@ -36,23 +36,23 @@ final class LiveSettings {
         local = changed;
     }
 
-    /// Tells this agent from now on when the dynamic configuration changes what its member may do.
+    /// Sets the agent to notify when the dynamic configuration changes the member settings.
     void follow(HaAgent running) {
         agent = running;
     }
 
-    /// PostgreSQL's settings under a dynamic configuration.
+    /// Returns the PostgreSQL settings for a dynamic configuration.
     ///
-    /// @throws IllegalArgumentException for a value that won't do
+    /// @throws IllegalArgumentException if a value is invalid
     PostgresSettings postgres(ClusterSettings cluster) {
         return postgres(local, cluster);
     }
 
-    /// The same with a local configuration that isn't in force yet.
+    /// Returns the PostgreSQL settings for a local configuration that has not been applied yet.
     PostgresSettings postgres(LocalConfiguration own, ClusterSettings cluster) {
         List<String> unusable = new ArrayList<>();
         ConfigDocument dynamic = own.usable(cluster.document(), unusable);
-        tell(unusable);
+        report(unusable);
         ConfigDocument merged =
                 PostgresSettings.merge(
                         dynamic.section("postgresql"), own.document().section("postgresql"));
@@ -67,8 +67,8 @@ final class LiveSettings {
                         bootstrap);
     }
 
-    /// Once for as long as they stay the same.
-    private void tell(List<String> unusable) {
+    /// Logs the problems, unless they are the same as last time.
+    private void report(List<String> unusable) {
         if (!unusable.equals(lastUnusable)) {
             lastUnusable = List.copyOf(unusable);
             unusable.forEach(problem ->
@@ -76,8 +76,8 @@ final class LiveSettings {
         }
     }
 
-    /// The same for a running server: null keeps what is in force, where the new configuration
-    /// won't do.
+    /// Returns the PostgreSQL settings for a running server. Returns null if the new configuration
+    /// is invalid, so that the current settings stay in effect.
     @Nullable PostgresSettings effective(ClusterSettings cluster) {
         try {
             PostgresSettings settings = postgres(cluster);
@@ -96,7 +96,7 @@ final class LiveSettings {
                 lastProblem = problem;
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "The configuration stays as it was: {0}",
+                        "Invalid configuration; keeping the previous settings: {0}",
                         problem);
             }
             return null;

@@ -35,17 +35,17 @@ public final class NodeBuilder {
         this.settings = new LinkedHashMap<>(settings);
     }
 
-    /// Sets one value, such as `set("postgresql.listen", "0.0.0.0:5432")`. Give a map for keys that
+    /// Sets one value, such as `set("postgresql.listen", "0.0.0.0:5432")`. Pass a map for keys that
     /// contain a dot.
     ///
-    /// @throws IllegalStateException when the node is made from a file
+    /// @throws IllegalStateException if the node is configured from a file
     public NodeBuilder set(String path, Object value) {
         if (file != null) {
             throw new IllegalStateException(
                     path
-                            + ": this node reads "
+                            + ": this node is configured from "
                             + file
-                            + "; set it there, or override it with environment()");
+                            + "; set the value in that file, or override it with environment()");
         }
         put(settings, List.of(path.split("\\.", -1)), value);
         return this;
@@ -65,8 +65,9 @@ public final class NodeBuilder {
         section.put(path.getFirst(), child);
     }
 
-    /// Lets the `PATRONI_*` and `TAMADA_*` variables of this map override the configuration. By
-    /// default none do, because they would apply to every node in the JVM.
+    /// Lets the `PATRONI_*` and `TAMADA_*` variables in this map override the configuration. By
+    /// default the variables of the process are ignored, because they would apply to every node in
+    /// the JVM.
     public NodeBuilder environment(Map<String, String> variables) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(variables);
@@ -74,29 +75,29 @@ public final class NodeBuilder {
         return this;
     }
 
-    /// Adds a listener, which gets every event from the start. Listeners are called in order on one
-    /// thread; if more than 1,024 events wait, the oldest are dropped.
+    /// Adds a listener that receives every event from startup on. Listeners are called in order on
+    /// one thread. If more than 1,024 events are queued, the oldest are dropped.
     public NodeBuilder listener(HaListener listener) {
         listeners.add(listener);
         return this;
     }
 
-    /// The DCS backends to choose from. Default: those on the class path.
+    /// Sets the available DCS backends. The default is the backends on the class path.
     public NodeBuilder providers(DcsProviders backends) {
         providers = backends;
         return this;
     }
 
-    /// Default: [NodeHost#NONE].
+    /// Sets the process hooks. The default is [NodeHost#NONE].
     public NodeBuilder host(NodeHost hooks) {
         host = hooks;
         return this;
     }
 
-    /// Checks the configuration and the machine, and starts the node. It returns before PostgreSQL
-    /// is up.
+    /// Checks the configuration and the host, and starts the node. Does not wait for PostgreSQL to
+    /// start.
     ///
-    /// @throws NodeException when it can't start; nothing is left running then
+    /// @throws NodeException if the node cannot start; nothing is left running
     public TamadaNode start() throws NodeException, InterruptedException {
         DcsProviders backends =
                 providers != null

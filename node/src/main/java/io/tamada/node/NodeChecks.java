@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checks a configuration against this machine, and changes nothing: `tamada --validate-config` and
-/// `tamada doctor`.
+/// Read-only checks of a configuration against this host. They implement `tamada --validate-config`
+/// and `tamada doctor`.
 public final class NodeChecks {
 
     private NodeChecks() {}
 
-    /// Everything that is wrong with the configuration, its directories and its programs.
+    /// Returns all findings about the configuration and the directories and executables it names.
     ///
     /// @param environment the process environment, for `PATH`
-    /// @param ports whether a port in use is a finding
+    /// @param ports whether to report ports that are in use
     public static List<Finding> validate(
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
         List<Finding> findings = new ArrayList<>(configuration.findings());
@@ -39,6 +39,8 @@ public final class NodeChecks {
         return findings;
     }
 
+    /// Runs the preflight checks, and fails on a fatal finding.
+    ///
     /// @return the warnings
     static List<Finding> beforeStart(
             LocalConfiguration configuration, Map<String, String> environment)
@@ -64,12 +66,13 @@ public final class NodeChecks {
                             ? ""
                             : " (and "
                                     + (refusals.size() - 1)
-                                    + " more: tamada --validate-config tells all)";
+                                    + " more; run tamada --validate-config to list them all)";
             throw new NodeException(refusals.getFirst() + more);
         }
     }
 
-    /// Also examines the DCS, the running server and the other members.
+    /// Validates the configuration, and also checks the DCS, the running server and the other
+    /// members.
     public static DoctorReport diagnose(
             LocalConfiguration configuration,
             Map<String, String> environment,
@@ -95,7 +98,7 @@ public final class NodeChecks {
         OpenPorts.store(configuration).ifPresent(findings::add);
         List<Finding> ports = new Preflight(configuration, environment).ports();
         // A running agent uses the ports itself.
-        if (!ports.isEmpty() && !OwnAgent.isAtWork(configuration, time)) {
+        if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, time)) {
             findings.addAll(ports);
         }
         Path data =

@@ -1,6 +1,6 @@
 package io.tamada.node;
 
-/// A node can't start or reload. The message says what is wrong and what to do.
+/// Thrown when a node cannot start or reload. The message gives the cause and the fix.
 public final class NodeException extends Exception {
 
     private static final long serialVersionUID = 1L;

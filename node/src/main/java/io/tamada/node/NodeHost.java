@@ -3,33 +3,33 @@ package io.tamada.node;
 import io.tamada.configuration.LocalConfiguration;
 import java.io.IOException;
 
-/// Hooks for a program that manages the whole process, as `tamada` does: its log and its service
-/// manager. Most applications need none.
+/// Hooks for an application that manages the whole process, including logging and service manager
+/// notifications, as `tamada` does. Most applications do not need them.
 public interface NodeHost {
 
     /// Does nothing.
     NodeHost NONE = new NodeHost() {};
 
-    /// A valid configuration is about to take effect, at the start and at each reload.
+    /// Called before a valid configuration takes effect, at startup and on each reload.
     ///
-    /// @throws IOException to refuse it
+    /// @throws IOException to reject the configuration
     default void configure(LocalConfiguration configuration) throws IOException {}
 
-    /// A reload begins.
+    /// Called when a reload starts.
     default void reloading() {}
 
-    /// The node has started, or a reload has ended.
+    /// Called when the node has started or a reload has finished.
     default void ready() {}
 
-    /// The shutdown begins.
+    /// Called when the shutdown starts.
     default void stopping() {}
 
-    /// How many log records wait to be written, for the REST API.
+    /// Returns the number of queued log records, for the REST API.
     default int logQueueSize() {
         return 0;
     }
 
-    /// How many log records were dropped, for the REST API.
+    /// Returns the number of dropped log records, for the REST API.
     default long logRecordsLost() {
         return 0;
     }

@@ -7,15 +7,16 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a node at one moment.
+/// A snapshot of the state of a node.
 ///
-/// @param name the member's name
-/// @param role its role in the cluster
-/// @param state the state of its PostgreSQL
-/// @param primary it holds the leader lease and PostgreSQL accepts writes
-/// @param fenced a lease guard or a watchdog stops PostgreSQL if this JVM is killed or frozen
-/// @param alarm a problem that needs an operator; null when there is none
-/// @param details everything that the HA loop knows
+/// @param name the member name
+/// @param role the member's role in the cluster
+/// @param state the state of PostgreSQL
+/// @param primary whether the member holds the leader lease and PostgreSQL accepts writes
+/// @param fenced whether a lease guard or a watchdog stops PostgreSQL if this JVM is killed or
+///   frozen
+/// @param alarm a problem that requires an operator, or null
+/// @param details the full status of the HA loop
 public record NodeStatus(
         String name,
         MemberRole role,

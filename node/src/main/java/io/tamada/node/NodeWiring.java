@@ -41,15 +41,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Puts one member together from its configuration: PostgreSQL, the peers, one store, the engine,
-/// the REST API. Everything that can be refused is made before anything that leaves a trace.
+/// Assembles a member from its configuration: PostgreSQL, the peer client, the DCS, the HA engine
+/// and the REST API. Steps that can reject the configuration run before steps with side effects.
 final class NodeWiring {
 
     private static final System.Logger LOG = System.getLogger(NodeWiring.class.getName());
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
+    private static final Duration FIRST_PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    /// Citus copies tables to a new node before it answers.
-    private static final Duration CITUS_PATIENCE = Duration.ofMinutes(10);
+    /// Citus copies tables to a new node before it responds.
+    private static final Duration CITUS_TIMEOUT = Duration.ofMinutes(10);
 
     private final ConfigurationReader reader;
     private final DcsProviders providers;
@@ -57,7 +57,7 @@ final class NodeWiring {
     private final NodeHost host;
     private final TimeSource time = new SystemTime();
 
-    /// What has to be closed when the node ends, in the order of its making.
+    /// The components to close when the node terminates, in order of creation.
     private final List<AutoCloseable> parts = new ArrayList<>();
 
     NodeWiring(
@@ -84,7 +84,9 @@ final class NodeWiring {
         }
     }
 
-    /// @param ofAgent gets the parts that a started agent closes itself
+    /// Creates and starts the components.
+    ///
+    /// @param ofAgent collects the components that a started agent closes itself
     private RunningNode started(Listeners listeners, List<AutoCloseable> ofAgent)
             throws NodeException, IOException, InterruptedException {
         TagConflicts.of(local.tags())
@@ -173,7 +175,7 @@ final class NodeWiring {
                 : "psql";
     }
 
-    /// Null when none is configured.
+    /// Returns the journal file, or null if none is configured.
     private @Nullable JournalFile journal() {
         JournalSettings settings = JournalSettings.of(local.document(), local.name().value());
         Path path = settings.file();
@@ -182,14 +184,16 @@ final class NodeWiring {
                 : added(parts, JournalFile.start(path, settings, new Redactor(local.secrets())));
     }
 
-    /// Who answers our peers' and our own questions.
+    /// Creates the client for the REST APIs of the members.
     static HttpPeerClient peers(LocalConfiguration local) throws IOException {
         return new HttpPeerClient(
                 PeerSettings.of(
                         local.document().section("ctl"), local.document().section("restapi")));
     }
 
-    /// @param member null to look at it from outside
+    /// Opens the DCS.
+    ///
+    /// @param member null to connect as an observer
     private DistributedConfigStore store(
             LocalConfiguration from,
             ClusterSettings settings,
@@ -207,7 +211,7 @@ final class NodeWiring {
                         time));
     }
 
-    /// Null for a cluster without groups.
+    /// Returns the Citus integration, or null if this is not a Citus cluster.
     private @Nullable Citus citus(
             LiveSettings live,
             ClusterSettings settings,
@@ -221,7 +225,7 @@ final class NodeWiring {
                         new CitusSettings(
                                 group, String.valueOf(local.document().at("citus", "database"))),
                         other -> store(live.local(), settings, null, other),
-                        database -> postgres.connect(database, CITUS_PATIENCE),
+                        database -> postgres.connect(database, CITUS_TIMEOUT),
                         postgresSettings.superuserLogin(),
                         (to, event, by) ->
                                 problem(
@@ -238,28 +242,26 @@ final class NodeWiring {
         };
     }
 
-    /// What PostgreSQL itself shows to be wrong before anything was changed.
+    /// Fails if the data directory or the running server is unusable. Runs before any change.
     private void refuseUnusable(PostgresManager postgres)
             throws NodeException, InterruptedException {
         String obstacle = postgres.problem();
         if (obstacle != null) {
             throw new NodeException(obstacle);
         }
-        LocalPostgres seen = postgres.look(Deadline.after(time, FIRST_LOOK));
-        // A managed server needs its agent, which can be given the right password by a reload.
+        LocalPostgres seen = postgres.look(Deadline.after(time, FIRST_PROBE_TIMEOUT));
+        // A managed server needs its agent, and a reload can still supply the right password.
         if (postgres.wasNeverManaged()
-                && seen instanceof LocalPostgres.Unresponsive silent
-                && silent.problem().contains("password authentication failed")) {
+                && seen instanceof LocalPostgres.Unresponsive unresponsive
+                && unresponsive.problem().contains("password authentication failed")) {
             throw new NodeException(
-                    "postgresql.authentication.superuser: the running PostgreSQL refuses this user and"
-                            + " password ("
-                            + silent.problem()
-                            + "); correct them in the configuration, or the user's password"
-                            + " in PostgreSQL");
+                    "postgresql.authentication.superuser: the running PostgreSQL rejected this user name and password ("
+                            + unresponsive.problem()
+                            + "); correct them in the configuration, or change the user's password in PostgreSQL");
         }
     }
 
-    /// Is told of a configuration that a reload put in force, before the parts are.
+    /// Receives a reloaded configuration before the other components do.
     interface Reloaded {
         void with(LocalConfiguration local) throws IOException;
     }

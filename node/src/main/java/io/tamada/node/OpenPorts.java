@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds ports that accept commands from other machines without authentication.
+/// Finds ports that accept commands from other hosts without authentication.
 final class OpenPorts {
 
     private OpenPorts() {}
 
-    /// A warning when the REST API needs neither a password nor a client certificate, and has no
-    /// allowlist.
+    /// Returns a warning if the REST API requires neither a password nor a client certificate, and
+    /// has no allowlist.
     static Optional<Finding> restApi(LocalConfiguration local) {
         String verify = text(local, "restapi", "verify_client");
         boolean certificates =
@@ -36,8 +36,7 @@ final class OpenPorts {
                                 + " address; set restapi.authentication or restapi.verify_client");
     }
 
-    /// A warning when a store that runs inside the agent needs neither a password nor a
-    /// certificate.
+    /// Returns a warning if the embedded DCS requires neither a password nor a certificate.
     static Optional<Finding> store(LocalConfiguration local) {
         String section = local.storeSection();
         if (text(local, section, "password") != null || text(local, section, "certfile") != null) {
@@ -76,7 +75,7 @@ final class OpenPorts {
         }
     }
 
-    /// Null for a setting that is missing or empty.
+    /// Returns null for a missing or empty setting.
     private static @Nullable String text(LocalConfiguration local, String section, String key) {
         Object value = local.document().at(section, key);
         boolean empty = value == null || value.toString().isBlank() || value.equals(List.of());

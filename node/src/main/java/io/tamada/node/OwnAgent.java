@@ -12,23 +12,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/// This member's agent, when it runs already.
+/// Detects whether the agent of this member is already running.
 final class OwnAgent {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private OwnAgent() {}
 
-    /// Whether the REST API of this configuration answers, and says that it is this very member.
-    static boolean isAtWork(LocalConfiguration local, TimeSource time) throws InterruptedException {
+    /// Whether the configured REST API responds and identifies itself as this member.
+    static boolean isRunning(LocalConfiguration local, TimeSource time)
+            throws InterruptedException {
         String url = RestSettings.of(local.document().section("restapi")).apiUrl();
         try (HttpPeerClient client = NodeWiring.peers(local)) {
             Peer self = new Peer(local.name(), url);
-            return client.forward(self, "GET", "/patroni", null, Deadline.after(time, PATIENCE))
+            return client.forward(self, "GET", "/patroni", null, Deadline.after(time, TIMEOUT))
                             instanceof MemberRelay.Reply.Answered answer
-                    && Json.parseObject(answer.text()).get("patroni") instanceof Map<?, ?> told
-                    && local.name().value().equals(told.get("name"))
-                    && local.scope().equals(told.get("scope"));
+                    && Json.parseObject(answer.text()).get("patroni") instanceof Map<?, ?> identity
+                    && local.name().value().equals(identity.get("name"))
+                    && local.scope().equals(identity.get("scope"));
         } catch (IOException | IllegalArgumentException e) {
             return false;
         }

@@ -10,12 +10,12 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds out whether a port can be listened on, by doing so for a moment.
+/// Checks whether a port is available by binding it briefly.
 final class PortProbe {
 
     private PortProbe() {}
 
-    /// The reason for each address on which it can't.
+    /// Returns an error message for each address that cannot be bound.
     static List<String> problems(HostPort address) {
         List<String> hosts = address.isWildcard() ? List.of("") : address.hosts();
         return hosts.stream().flatMap(host -> problem(host, address.port()).stream()).toList();
@@ -32,12 +32,12 @@ final class PortProbe {
             return Optional.empty();
         } catch (UnknownHostException e) {
             return Optional.of(
-                    "the host name '" + host + "' is not known; give an address of this machine");
+                    "cannot resolve host name '" + host + "'; specify an address of this host");
         } catch (BindException e) {
             return Optional.of(bindProblem(host, port, e));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(
-                    "can't listen on '" + host + "' port " + port + ": " + e.getMessage());
+                    "cannot listen on '" + host + "' port " + port + ": " + e.getMessage());
         }
     }
 
@@ -46,17 +46,17 @@ final class PortProbe {
         if (reason.contains("in use")) {
             return "port "
                     + port
-                    + " is in use; stop what listens there (see: ss -ltnp) or choose another port";
+                    + " is in use; stop the process that listens on it (see ss -ltnp) or choose another port";
         }
         if (reason.contains("assign")) {
             return "'"
                     + host
-                    + "' is not an address of this machine; give one of those that `ip address` shows";
+                    + "' is not an address of this host; specify one that `ip address` lists";
         }
-        return "can't listen on port "
+        return "cannot listen on port "
                 + port
                 + ": "
                 + reason
-                + (port < 1024 ? "; choose one of at least 1024" : "");
+                + (port < 1024 ? "; choose port 1024 or higher" : "");
     }
 }

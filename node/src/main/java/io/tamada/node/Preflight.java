@@ -19,31 +19,32 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Looks whether this machine can do what the configuration asks for, before anything is created or
-/// changed.
+/// Checks that this host can run the configuration, before anything is created or changed.
 ///
-/// Only what would certainly fail later is refused; each finding says what to do.
+/// Only what would certainly fail later is fatal. Each finding includes a fix.
 final class Preflight {
 
     private static final List<String> PROGRAMS =
             List.of("postgres", "pg_ctl", "initdb", "pg_controldata", "pg_basebackup");
 
-    /// The others are only needed to create or repair a data directory.
+    /// The other executables are needed only to create or repair a data directory.
     private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
 
-    private static final Duration PROGRAM_MAX = Duration.ofSeconds(5);
+    private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
 
     private final LocalConfiguration configuration;
     private final String searchPath;
     private final List<Finding> findings = new ArrayList<>();
 
+    /// Creates the checks for a configuration.
+    ///
     /// @param environment the process environment
     Preflight(LocalConfiguration configuration, Map<String, String> environment) {
         this.configuration = configuration;
         this.searchPath = environment.getOrDefault("PATH", "");
     }
 
-    /// Everything but the ports and who runs it.
+    /// Runs all checks except those of the ports and the operating system user.
     List<Finding> files() {
         parts();
         dataDirectory();
@@ -53,15 +54,15 @@ final class Preflight {
         return List.copyOf(findings);
     }
 
-    /// Whether the ports to listen on are free; a postmaster of our own data directory may have its
-    /// port.
+    /// Checks that the listen ports are free. A postmaster of this data directory may already use
+    /// its port.
     List<Finding> ports() {
         List<Finding> before = List.copyOf(findings);
         port("restapi", "listen");
         if (!RunningPostmaster.of(dataDir()).isPresent()) {
             port("postgresql", "listen");
         }
-        // What a store listens on itself, it calls by one of these names.
+        // An embedded DCS has its listen address in one of these settings.
         String section = configuration.storeSection();
         if (configuration.document().at(section, "bind_addr") != null) {
             port(section, "bind_addr");
@@ -71,7 +72,7 @@ final class Preflight {
         return findings.subList(before.size(), findings.size());
     }
 
-    /// Whether this user may run PostgreSQL at all.
+    /// Returns an error message if this user cannot run PostgreSQL.
     static Optional<String> wrongUser() {
         try {
             boolean root =
@@ -79,18 +80,16 @@ final class Preflight {
                             .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
             return root
                     ? Optional.of(
-                            "PostgreSQL doesn't run as root; start the agent as the user who owns the data"
-                                    + " directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada"
-                                    + " CONFIG.yml")
+                            "PostgreSQL cannot run as root; start the agent as the user that owns the data directory, for example: setpriv --reuid=postgres --regid=postgres --init-groups tamada CONFIG.yml")
                     : Optional.empty();
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    /// What no single value tells, but the part of the agent that is to work with all of them.
+    /// Lets each component validate its section, which finds errors that involve several values.
     private void parts() {
-        // What doesn't fit in the dynamic configuration is told already, and does no harm.
+        // Invalid dynamic settings have already been reported, and are ignored.
         ClusterSettings first =
                 ClusterSettings.of(
                         configuration.usable(configuration.firstDynamic(), new ArrayList<>()));
@@ -111,15 +110,17 @@ final class Preflight {
         Path directory = dataDir();
         if (Files.exists(directory)) {
             if (!Files.isDirectory(directory)) {
-                refuse("'" + directory + "' is a file; give a directory", "postgresql", "data_dir");
+                refuse(
+                        "'" + directory + "' is a file; specify a directory",
+                        "postgresql",
+                        "data_dir");
             } else if (!mayUse(directory)) {
                 refuse(
                         "'"
                                 + directory
-                                + "' can't be read and written by "
+                                + "' is not readable and writable by "
                                 + user()
-                                + "; change its owner, or start the"
-                                + " agent as that one",
+                                + "; change its owner, or start the agent as its owner",
                         "postgresql",
                         "data_dir");
             }
@@ -133,11 +134,11 @@ final class Preflight {
             refuse(
                     "'"
                             + directory
-                            + "' can't be made by "
+                            + "' cannot be created by "
                             + user()
-                            + " inside '"
+                            + " in '"
                             + parent
-                            + "'; make it and give it to that user, or choose another",
+                            + "'; create it with that user as its owner, or choose another path",
                     "postgresql",
                     "data_dir");
         }
@@ -163,17 +164,16 @@ final class Preflight {
         String where = directory == null || directory.isBlank() ? "PATH" : "'" + directory + "'";
         report(
                 absent.stream().anyMatch(ESSENTIAL::contains),
-                "PostgreSQL's programs "
+                "the PostgreSQL executables "
                         + String.join(", ", absent.stream().map(this::nameOf).toList())
-                        + " are not in "
+                        + " were not found in "
                         + where
-                        + "; install PostgreSQL, or set bin_dir to the directory that holds them (Debian:"
-                        + " /usr/lib/postgresql/VERSION/bin)",
+                        + "; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)",
                 "postgresql",
                 "bin_dir");
     }
 
-    /// The server program that the next start would run.
+    /// Returns the `postgres` executable that the next start would run.
     Optional<Path> serverProgram() {
         return find(nameOf("postgres"), text("postgresql", "bin_dir"));
     }
@@ -196,8 +196,8 @@ final class Preflight {
                 .findFirst();
     }
 
-    /// A new server would end at once where it can't make its socket. One that has data may have
-    /// another directory in a file of its own.
+    /// A new server exits immediately if it cannot create its socket. An existing server may set
+    /// another directory in its own configuration files.
     private void socketDirectories() {
         String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
         Object given = configuration.document().at(setting);
@@ -211,7 +211,7 @@ final class Preflight {
         }
         boolean isMade = configuration.mayInitialize() && text("bootstrap", "method") == null;
         if (given == null && isMade && !Files.exists(dataDir())) {
-            given = standardSocketDirectories();
+            given = defaultSocketDirectories();
         }
         for (String each : given == null ? new String[0] : given.toString().split(",")) {
             Path directory = Path.of(each.strip());
@@ -221,23 +221,23 @@ final class Preflight {
                 report(
                         certain,
                         user()
-                                + " can't write into '"
+                                + " cannot write to '"
                                 + directory
-                                + "', where PostgreSQL makes its socket; name a directory of that user",
+                                + "', where PostgreSQL creates its socket; specify a directory that this user can write to",
                         setting);
             }
         }
     }
 
-    /// Those that the programs were built with; null when they don't tell.
-    private @Nullable String standardSocketDirectories() {
+    /// Returns the compiled-in default, or null if `postgres` does not report it.
+    private @Nullable String defaultSocketDirectories() {
         Optional<Path> server = serverProgram();
         if (server.isEmpty()) {
             return null;
         }
         try {
             return new CommandRunner()
-                    .run(Command.of(server.get().toString(), "--describe-config"), PROGRAM_MAX)
+                    .run(Command.of(server.get().toString(), "--describe-config"), PROGRAM_TIMEOUT)
                     .out()
                     .lines()
                     .map(line -> line.split("\t", -1))
@@ -261,7 +261,7 @@ final class Preflight {
                                 + directory
                                 + "' is not a directory that "
                                 + user()
-                                + " can write into; make it",
+                                + " can write to; create it or change its permissions",
                         "log",
                         "dir");
             }
@@ -298,7 +298,9 @@ final class Preflight {
         report(true, text, path);
     }
 
-    /// @param fatal false for what fails validation, and is a warning at the start
+    /// Adds a finding.
+    ///
+    /// @param fatal false for a finding that fails validation but is only a warning at startup
     private void report(boolean fatal, String text, String... path) {
         findings.add(
                 new Finding(

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A started member: reloads it, stops it, and closes its parts when it has ended.
+/// A started member. Handles reload and shutdown, and closes the components after termination.
 final class RunningNode implements HostProgram {
 
     private static final System.Logger LOG = System.getLogger(RunningNode.class.getName());
@@ -45,7 +45,9 @@ final class RunningNode implements HostProgram {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile @Nullable RestServer rest;
 
-    /// @param citus null for a cluster without groups
+    /// Combines the components of a member.
+    ///
+    /// @param citus null if this is not a Citus cluster
     RunningNode(
             ConfigurationReader reader,
             LiveSettings live,
@@ -75,15 +77,17 @@ final class RunningNode implements HostProgram {
 
     /// Starts the REST API.
     ///
-    /// @throws IOException when the address can't be bound
+    /// @throws IOException if the address cannot be bound
     RestServer serve(RestSettings settings) throws IOException {
         RestServer server = RestServer.start(settings, agent, this);
         rest = server;
         return server;
     }
 
+    /// Starts the agent.
+    ///
     /// @param duplicate completes when another agent has this member's name
-    /// @param parts are closed when the agent has ended
+    /// @param parts closed after the agent has terminated
     void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts) {
         var _ = duplicate.thenRun(this::refuseDuplicate);
         var _ =
@@ -100,7 +104,9 @@ final class RunningNode implements HostProgram {
         CRITICAL.log(
                 System.Logger.Level.ERROR,
                 "Can't start; there is already a node named '" + live.local().name() + "' running");
-        LOG.log(System.Logger.Level.ERROR, "Give this member another name, or stop the other one");
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "Change the name of this member, or stop the other node");
         agent.close();
     }
 
@@ -115,12 +121,12 @@ final class RunningNode implements HostProgram {
             try {
                 part.close();
             } catch (Exception e) {
-                LOG.log(System.Logger.Level.WARNING, "Failed to close a part of the node", e);
+                LOG.log(System.Logger.Level.WARNING, "Failed to close a component of the node", e);
             }
         }
     }
 
-    /// Begins a graceful shutdown.
+    /// Starts a graceful shutdown.
     void stop() {
         if (!ended.isDone() && stopping.compareAndSet(false, true)) {
             host.stopping();
@@ -128,7 +134,8 @@ final class RunningNode implements HostProgram {
         }
     }
 
-    /// Ends the agent, after a shutdown that has begun, and waits until all parts are closed.
+    /// Terminates the agent, after any shutdown in progress, and waits until all components are
+    /// closed.
     void close() {
         if (!ended.isDone()) {
             agent.close();
@@ -136,7 +143,7 @@ final class RunningNode implements HostProgram {
         }
     }
 
-    /// Reloads in the background and waits a moment, so that the next status request shows the
+    /// Reloads in the background and waits briefly, so that the next status request shows the
     /// result.
     @Override
     public void reload() {
@@ -157,14 +164,14 @@ final class RunningNode implements HostProgram {
         try {
             reloadNow();
         } catch (NodeException e) {
-            // It is in the log.
+            // Already logged.
         }
     }
 
     synchronized void reloadNow() throws NodeException {
         reloadWanted.set(false);
         if (ended.isDone()) {
-            throw new NodeException("the node has ended");
+            throw new NodeException("cannot reload: the node has terminated");
         }
         host.reloading();
         try {
@@ -179,7 +186,7 @@ final class RunningNode implements HostProgram {
             if (next.isRefused()) {
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "The configuration was not reloaded; the old one stays in force");
+                        "The configuration was not reloaded; the previous configuration stays in effect");
                 NodeChecks.refuseOn(next.findings());
             }
             apply(next);
@@ -197,7 +204,7 @@ final class RunningNode implements HostProgram {
         }
     }
 
-    /// Puts all of it in force or, where a part of it is refused, nothing.
+    /// Applies the whole configuration, or none of it if any part is rejected.
     private void apply(LocalConfiguration read) throws IOException {
         LocalConfiguration before = live.local();
         List<String> waiting = new ArrayList<>();
@@ -205,7 +212,7 @@ final class RunningNode implements HostProgram {
         if (!waiting.isEmpty()) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Changed, but in force only after a restart of the agent: {0}",
+                    "These changes take effect only after a restart of the agent: {0}",
                     String.join(", ", waiting));
         } else if (next.document().sameText(before.document())) {
             LOG.log(System.Logger.Level.INFO, "No local configuration items changed.");

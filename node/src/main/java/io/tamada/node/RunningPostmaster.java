@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The postmaster that already runs on a data directory, as its pid file and the process table
-/// tell.
+/// The postmaster that is running on a data directory, according to its PID file and the process
+/// table.
 ///
-/// @param port where it listens; 0 while it doesn't say
+/// @param port the listen port; 0 if the PID file does not have it yet
 record RunningPostmaster(long pid, int port) {
 
-    /// Empty when none runs, or when the pid file is left from one that is gone.
+    /// Returns empty if no postmaster is running or the PID file is stale.
     static Optional<RunningPostmaster> of(Path dataDir) {
         try {
             List<String> lines = Files.readAllLines(dataDir.resolve("postmaster.pid"));
@@ -26,8 +26,8 @@ record RunningPostmaster(long pid, int port) {
         }
     }
 
-    /// Whether its program file was replaced, or another one is configured now. A wrapper script is
-    /// no other program.
+    /// Whether the executable has been replaced, or a different one is now configured. A wrapper
+    /// script is not treated as a different executable.
     boolean isOutdated(Optional<Path> configured) {
         try {
             Path running = Files.readSymbolicLink(Path.of("/proc/" + pid + "/exe"));

@@ -11,7 +11,8 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A peer client that a reload can replace, for the engine keeps the one it was given.
+/// A peer client whose delegate a reload can replace, because the engine keeps the client that it
+/// was built with.
 final class SwappablePeers implements PeerClient, MemberRelay {
 
     private volatile HttpPeerClient client;
@@ -21,8 +22,8 @@ final class SwappablePeers implements PeerClient, MemberRelay {
         client = first;
     }
 
-    /// Uses another one from now on. The old one is closed with the next change, so that requests
-    /// under way get their answers.
+    /// Switches to another client. The old one is closed at the next switch, so that requests in
+    /// flight can complete.
     synchronized void use(HttpPeerClient next) {
         closePrevious();
         previous = client;

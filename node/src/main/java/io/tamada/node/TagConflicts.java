@@ -5,7 +5,7 @@ import io.tamada.ha.model.Values;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Tags that contradict each other, in the sentences that tools around Patroni look for.
+/// Finds conflicting tags. The messages are Patroni's, because external tools search for them.
 final class TagConflicts {
 
     private TagConflicts() {}

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A complete member of a cluster: PostgreSQL, the HA loop, the REST API and fencing. It does all
+/// A complete cluster member: PostgreSQL, the HA loop, the REST API and fencing. It does everything
 /// that the `tamada` command does.
 ///
 /// ```java
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// It never exits the JVM, installs no signal handler or shutdown hook, and logs through
-/// [System.Logger]. Several nodes can run in one JVM. If the JVM ends or freezes without
+/// A node never exits the JVM, installs no signal handler or shutdown hook, and logs through
+/// [System.Logger]. Several nodes can run in one JVM. If the JVM exits or freezes without
 /// [#close()], the lease guard stops a primary before its lease expires.
 public final class TamadaNode implements AutoCloseable {
 
@@ -27,7 +27,9 @@ public final class TamadaNode implements AutoCloseable {
     private final Listeners listeners;
     private final @Nullable AtomicReference<Map<String, ?>> settings;
 
-    /// @param settings what the configuration is read from; null when it is a file
+    /// Wraps a started node.
+    ///
+    /// @param settings the source of the configuration; null if it is a file
     TamadaNode(
             RunningNode running,
             Listeners listeners,
@@ -37,23 +39,23 @@ public final class TamadaNode implements AutoCloseable {
         this.settings = settings;
     }
 
-    /// From a YAML file in Patroni's format, or a directory of such files.
+    /// Returns a builder that reads a YAML file in Patroni's format, or a directory of such files.
     public static NodeBuilder fromConfig(Path file) {
         return new NodeBuilder(file, Map.of());
     }
 
-    /// From nested maps with the same keys as the file.
+    /// Returns a builder that reads nested maps with the same keys as the YAML file.
     public static NodeBuilder fromConfig(Map<String, ?> settings) {
         return new NodeBuilder(null, settings);
     }
 
-    /// From single settings, see [NodeBuilder#set], or from the variables of
-    /// [NodeBuilder#environment] alone.
+    /// Returns an empty builder. Configure it with [NodeBuilder#set], or only with the variables of
+    /// [NodeBuilder#environment].
     public static NodeBuilder builder() {
         return new NodeBuilder(null, Map.of());
     }
 
-    /// The current state. It does not block.
+    /// Returns the current state without blocking.
     public NodeStatus status() {
         return NodeStatus.of(running.agent());
     }
@@ -65,19 +67,19 @@ public final class TamadaNode implements AutoCloseable {
 
     /// Reads the configuration again and applies it, as SIGHUP does for `tamada`.
     ///
-    /// @throws NodeException when it is refused; the old configuration then stays in effect
+    /// @throws NodeException if it is rejected; the previous configuration stays in effect
     public void reload() throws NodeException {
         running.reloadNow();
     }
 
-    /// Replaces the settings of a node that was not made from a file, and applies them.
+    /// Replaces and applies the settings of a node that is not configured from a file.
     ///
-    /// @throws NodeException when they are refused; the old settings then stay in effect
-    /// @throws IllegalStateException when the node was made from a file
+    /// @throws NodeException if they are rejected; the previous settings stay in effect
+    /// @throws IllegalStateException if the node is configured from a file or the environment
     public synchronized void reload(Map<String, ?> changed) throws NodeException {
         if (settings == null) {
             throw new IllegalStateException(
-                    "this node reads a file or the environment: change that, and call reload()");
+                    "this node is configured from a file or the environment; change the settings there and call reload()");
         }
         Map<String, ?> before = settings.getAndSet(changed);
         try {
@@ -88,18 +90,19 @@ public final class TamadaNode implements AutoCloseable {
         }
     }
 
-    /// Begins the shutdown that [#close()] waits for, and returns at once.
+    /// Starts the shutdown and returns immediately. [#close()] waits for it.
     public void stop() {
         running.stop();
     }
 
-    /// Completes when the node has ended, with the exit code that `tamada` would have: 0 after a
-    /// shutdown, 1 after [#detach()] or when it refuses to run, 4 after an internal error.
+    /// Returns a stage that completes with the exit code of `tamada` when the node has terminated.
+    /// The code is 0 after a shutdown, 1 after [#detach()] or if the node refuses to run, and 4
+    /// after an internal error.
     public CompletionStage<Integer> termination() {
         return running.ended().minimalCompletionStage();
     }
 
-    /// Waits for [#termination()].
+    /// Waits for [#termination()] and returns the exit code.
     public int awaitTermination() throws InterruptedException {
         try {
             return running.ended().get();
@@ -108,11 +111,11 @@ public final class TamadaNode implements AutoCloseable {
         }
     }
 
-    /// Ends the agent and leaves PostgreSQL running, for instance to upgrade the application.
+    /// Stops the agent and leaves PostgreSQL running, for example to upgrade the application.
     ///
-    /// The lease is not released. A new node on the same data directory takes over without a
-    /// restart. If none does before the lease expires, the lease guard stops a primary and the
-    /// cluster fails over.
+    /// The lease is not released. A new node on the same data directory takes over without
+    /// restarting PostgreSQL. If none does before the lease expires, the lease guard stops a
+    /// primary and the cluster fails over.
     public void detach() {
         running.close();
     }

@@ -1,4 +1,5 @@
-/// A complete, fenced member of a cluster inside your own program: start with [TamadaNode].
+/// Embeds a complete cluster member, including fencing, in your application. Start with
+/// [TamadaNode].
 @NullMarked
 package io.tamada.node;
 

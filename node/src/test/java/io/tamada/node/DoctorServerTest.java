@@ -44,18 +44,24 @@ class DoctorServerTest {
             assertThat(leader(server)).as("a healthy leader").isEmpty();
 
             server.query("ALTER ROLE repl PASSWORD 'other'");
-            names(own(server), "doesn't let user repl (to stream) in", "correct the password");
-            names(leader(server), "leader node2 doesn't let user repl", "correct the password");
+            names(own(server), "as user repl (for replication):", "correct the password");
+            names(
+                    leader(server),
+                    "cannot connect to the leader node2 as user repl",
+                    "correct the password");
             server.query("ALTER ROLE repl PASSWORD 'open-sesame-repl'");
 
             server.query("ALTER ROLE repl NOREPLICATION");
-            names(own(server), "role repl may not replicate", "ALTER ROLE repl REPLICATION");
+            names(
+                    own(server),
+                    "role repl does not have the REPLICATION attribute",
+                    "ALTER ROLE repl REPLICATION");
             server.query("DROP ROLE repl");
-            names(own(server), "there is no role repl", "CREATE ROLE repl LOGIN REPLICATION");
+            names(own(server), "role repl does not exist", "CREATE ROLE repl LOGIN REPLICATION");
             server.query("CREATE ROLE repl LOGIN REPLICATION PASSWORD 'open-sesame-repl'");
 
             admit(server, "host replication repl 127.0.0.0/8 reject\n" + HBA);
-            names(leader(server), "leader node2 doesn't let user repl", "pg_hba");
+            names(leader(server), "cannot connect to the leader node2 as user repl", "pg_hba");
             admit(server, HBA);
             Files.writeString(server.data.resolve("pg_hba.conf"), HBA + "host all all nonsense\n");
             names(own(server), "the server's pg_hba.conf, line 4", "correct the line");
@@ -63,13 +69,13 @@ class DoctorServerTest {
 
             server.query("ALTER SYSTEM SET full_page_writes = off");
             server.query("SELECT pg_reload_conf()");
-            names(own(server), "full_page_writes is off", "switch it on");
+            names(own(server), "full_page_writes is off", "set full_page_writes to on");
             server.query("ALTER SYSTEM RESET full_page_writes");
             server.query("SELECT pg_reload_conf()");
 
             server.query("CREATE ROLE other SUPERUSER LOGIN");
             server.query("ALTER ROLE postgres PASSWORD 'other'");
-            names(own(server), "doesn't let user postgres in", "correct the password");
+            names(own(server), "as user postgres:", "correct the password");
         }
     }
 

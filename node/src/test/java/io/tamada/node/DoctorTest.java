@@ -132,7 +132,9 @@ class DoctorTest {
         fault(
                 "no store is configured",
                 practice -> practice.yaml = practice.yaml.replaceAll("shelf: .*\n", ""));
-        fault("a leader has to be able to try twice", edit("loop_wait: 10", "loop_wait: 20"));
+        fault(
+                "a leader must have time for two renewal attempts",
+                edit("loop_wait: 10", "loop_wait: 20"));
         fault("2 is below", edit("ttl: 30", "ttl: 2"));
         fault(
                 "given beside tags.nofailover",
@@ -163,20 +165,20 @@ class DoctorTest {
     }
 
     private void machine() {
-        fault("may open no more than 1024 files", p -> p.limits.put("Max open files", 1024L));
-        fault("no more than 120 processes", p -> p.limits.put("Max processes", 120L));
+        fault("limited to 1024 open files", p -> p.limits.put("Max open files", 1024L));
+        fault("limited to 120 processes", p -> p.limits.put("Max processes", 120L));
         fault("100 MB are free", p -> p.usable = 100 << 20);
         fault(
-                "is not an address of this machine",
+                "is not an address of this host",
                 p -> p.yaml = p.yaml.replaceFirst("listen: 127.0.0.2", "listen: 192.0.2.77"));
-        fault("choose a smaller margin", p -> p.yaml += "watchdog: {safety_margin: 25}\n");
+        fault("decrease safety_margin", p -> p.yaml += "watchdog: {safety_margin: 25}\n");
         fault(
-                "is not there, why=with watchdog.mode: required",
+                "does not exist, why=with watchdog.mode: required",
                 p -> p.yaml += "watchdog: {mode: required, device: /dev/none-such}\n");
         fault(
-                "is not there, why=a machine that hangs",
+                "does not exist, why=the member runs without a watchdog",
                 p -> p.yaml += "watchdog: {device: /dev/none-such}\n");
-        fault("lease-guard is neither", p -> p.guarded = false);
+        fault("lease-guard executable is missing", p -> p.guarded = false);
         fault(
                 "with lease_guard: required",
                 practice -> {
@@ -184,9 +186,9 @@ class DoctorTest {
                     practice.yaml += "lease_guard: required\n";
                 });
         fault("log.dir", p -> p.yaml += "log: {dir: " + p.home + "/logs}\n");
-        fault("pgpass can't be written", edit("/pgpass", "/none-such/pgpass"));
+        fault("pgpass is not writable", edit("/pgpass", "/none-such/pgpass"));
         fault(
-                "everybody on this machine may read it",
+                "contains passwords and is world-readable",
                 practice -> {
                     Files.writeString(practice.file, practice.yaml);
                     Files.setPosixFilePermissions(
@@ -195,49 +197,51 @@ class DoctorTest {
     }
 
     private void programs() {
-        fault("PostgreSQL's programs initdb", p -> Files.delete(p.programs.resolve("initdb")));
-        fault("pg_rewind is not beside", p -> Files.delete(p.programs.resolve("pg_rewind")));
-        fault("pg_rewind is of version 14", p -> p.program("pg_rewind", "14.9"));
-        fault("pg_basebackup is of version 16", p -> p.program("pg_basebackup", "16.1"));
-        fault("postgres is PostgreSQL 11", p -> p.program("postgres", "11.22"));
-        fault("tells no version", p -> p.script("postgres", "exit 1\n"));
+        fault("PostgreSQL executables initdb", p -> Files.delete(p.programs.resolve("initdb")));
         fault(
-                "where PostgreSQL makes its socket",
+                "pg_rewind was not found next to",
+                p -> Files.delete(p.programs.resolve("pg_rewind")));
+        fault("pg_rewind is version 14", p -> p.program("pg_rewind", "14.9"));
+        fault("pg_basebackup is version 16", p -> p.program("pg_basebackup", "16.1"));
+        fault("postgres is PostgreSQL 11", p -> p.program("postgres", "11.22"));
+        fault("did not report a PostgreSQL version", p -> p.script("postgres", "exit 1\n"));
+        fault(
+                "where PostgreSQL creates its socket",
                 p ->
                         p.script(
                                 "postgres",
                                 "case $1 in --version) echo 'postgres (PostgreSQL) 15.6' ;; *) printf"
                                         + " 'unix_socket_directories\\tpostmaster\\tx\\tSTRING\\t/proc\\t\\t\\n' ;; esac\n"));
         fault(
-                "callbacks.on_start: '/none/such' is no program",
+                "callbacks.on_start: '/none/such' was not found",
                 edit("  pgpass:", "  callbacks: {on_start: /none/such now}\n  pgpass:"));
         fault(
-                "pre_promote: '/none/such' is no program",
+                "pre_promote: '/none/such' was not found",
                 edit("  pgpass:", "  pre_promote: /none/such\n  pgpass:"));
         fault(
-                "cloud.command: '/none/such' is no program",
+                "cloud.command: '/none/such' was not found",
                 edit(
                         "  pgpass:",
                         "  create_replica_methods: [cloud]\n  cloud: {command: /none/such}\n  pgpass:"));
         fault(
-                "bootstrap.post_bootstrap: '/none/such' is no program",
+                "bootstrap.post_bootstrap: '/none/such' was not found",
                 edit("  initdb:", "  post_bootstrap: /none/such\n  initdb:"));
     }
 
     private void dataDirectory() {
         fault("is a file", p -> Files.createFile(p.data));
         fault(
-                "others may enter",
+                "other users have access to",
                 data(p ->
                         Files.setPosixFilePermissions(
                                 p.data, PosixFilePermissions.fromString("rwxr-xr-x"))));
         fault(
-                "was made by PostgreSQL 14",
+                "was initialized by PostgreSQL 14",
                 data(p -> Files.writeString(p.data.resolve("PG_VERSION"), "14\n")));
         fault("no global/pg_control", data(p -> Files.delete(p.data.resolve("global/pg_control"))));
-        fault("pg_wal is not there", data(p -> Files.delete(p.data.resolve("pg_wal"))));
+        fault("pg_wal does not exist", data(p -> Files.delete(p.data.resolve("pg_wal"))));
         fault(
-                "pg_wal leads to nothing",
+                "pg_wal is a broken symbolic link",
                 data(practice -> {
                     Files.delete(practice.data.resolve("pg_wal"));
                     Files.createSymbolicLink(
@@ -245,17 +249,17 @@ class DoctorTest {
                 }));
         fault("has neither data checksums nor wal_log_hints", data(p -> p.control("off", 0)));
         fault(
-                "checksum of global/pg_control doesn't match",
+                "checksum of global/pg_control does not match",
                 data(p ->
                         Files.writeString(
                                 p.home.resolve("control"),
                                 "WARNING: Calculated CRC checksum does not match value stored in file.\n")));
         fault("pg_controldata ", data(p -> Files.delete(p.home.resolve("control"))));
         fault(
-                "is of another cluster",
+                "belongs to a different cluster",
                 data(p -> p.shows(p.cluster().initialized(new SystemId("7399999999999999999")))));
         fault(
-                "not PostgreSQL's",
+                "holiday.jpg",
                 practice -> {
                     Files.createDirectory(practice.data);
                     Files.writeString(practice.data.resolve("holiday.jpg"), "x");
@@ -264,21 +268,21 @@ class DoctorTest {
                 "this member has no bootstrap section",
                 p -> p.yaml = p.yaml.replaceAll("(?s)bootstrap:.*?\npostgresql:", "postgresql:"));
         fault(
-                "custom_conf: '/none/such' can't be read",
+                "custom_conf: '/none/such' is not readable",
                 edit("  pgpass:", "  custom_conf: /none/such\n  pgpass:"));
     }
 
     private void access() {
         String streaming = "  - host replication repl 127.0.0.0/8 scram-sha-256\n";
-        fault("has no line for user repl from 127.0.0.2", edit(streaming, ""));
+        fault("has no entry for user repl from 127.0.0.2", edit(streaming, ""));
         fault(
-                "has no line for user repl from 127.0.0.3",
+                "has no entry for user repl from 127.0.0.3",
                 practice -> {
                     practice.edit("repl 127.0.0.0/8", "repl 127.0.0.2/32");
                     practice.shows(practice.cluster());
                 });
         fault(
-                "has no line for user postgres from 127.0.0.1 to steer this server",
+                "has no entry for user postgres from 127.0.0.1 to manage this server",
                 practice -> {
                     practice.edit("listen: 127.0.0.2:", "listen: 0.0.0.0:");
                     practice.edit("host all all 127.0.0.0/8", "host all all 127.0.0.2/32");
@@ -287,10 +291,10 @@ class DoctorTest {
                 "rejects user repl",
                 edit(streaming, "  - host replication all all reject\n" + streaming));
         fault(
-                "has no line for user postgres",
+                "has no entry for user postgres",
                 edit("host all all 127.0.0.0/8", "host all all 10.0.0.0/8"));
         fault(
-                "makes no sense",
+                "is not a valid entry",
                 edit(streaming, streaming + "  - host all all 127.0.0.1 scram-sha-256\n"));
         fault(
                 "'host all all 0.0.0.0/0 trust'",
@@ -301,10 +305,10 @@ class DoctorTest {
 
     private void store() {
         fault(
-                "no answer within retry_timeout",
+                "no response within retry_timeout",
                 p -> p.shown = new ReadResult.Unknown("connection refused"));
         fault("a read took 2000 ms", p -> p.latency = Duration.ofSeconds(2));
-        fault("there is nothing to open", p -> p.edit("host: " + p.home + "}", "host: nowhere}"));
+        fault("nothing to open", p -> p.edit("host: " + p.home + "}", "host: nowhere}"));
         fault(
                 "config: not JSON",
                 p -> p.shows(ClusterView.builder().problems(List.of("config: not JSON"))));
@@ -326,7 +330,7 @@ class DoctorTest {
                                                                                 "max_replication_slots",
                                                                                 0L)))))));
         fault(
-                "commits wait for standbys",
+                "commits block until",
                 p ->
                         p.shows(
                                 p.cluster()
@@ -340,7 +344,7 @@ class DoctorTest {
                                                                 "synchronous_node_count",
                                                                 3L)))));
         fault(
-                "leader node2 doesn't let user repl",
+                "cannot connect to the leader node2 as user repl",
                 p ->
                         p.shows(
                                 p.cluster()
@@ -364,8 +368,8 @@ class DoctorTest {
                                                                         + FreePorts.next()
                                                                         + "/patroni")
                                                         .build())));
-        fault("s ahead of this machine's", p -> clock(p, Duration.ofMinutes(1)));
-        fault("s behind this machine's", p -> clock(p, Duration.ofMinutes(-1)));
+        fault("s ahead of the clock of this host", p -> clock(p, Duration.ofMinutes(1)));
+        fault("s behind the clock of this host", p -> clock(p, Duration.ofMinutes(-1)));
     }
 
     private static Versioned<ConfigDocument> dynamic(Map<String, Object> root) {
@@ -379,18 +383,20 @@ class DoctorTest {
     }
 
     private void certificates() {
-        fault("has expired at", p -> certificate(p, "127.0.0.2", Duration.ofDays(11)));
-        fault("is valid only from", p -> certificate(p, "127.0.0.2", Duration.ofDays(-1)));
+        fault("expired at", p -> certificate(p, "127.0.0.2", Duration.ofDays(11)));
+        fault("is not valid until", p -> certificate(p, "127.0.0.2", Duration.ofDays(-1)));
         fault("expires at", p -> certificate(p, "127.0.0.2", Duration.ofDays(9)));
-        fault("doesn't bear the name 127.0.0.2", p -> certificate(p, "10.9.9.9", Duration.ZERO));
         fault(
-                "is not that of",
+                "does not include the name 127.0.0.2",
+                p -> certificate(p, "10.9.9.9", Duration.ZERO));
+        fault(
+                "does not match the certificate in",
                 practice -> {
                     certificate(practice, "127.0.0.2", Duration.ZERO);
                     practice.edit("node1.key", "other.key");
                 });
         fault(
-                "may read the key",
+                "node1.key is world-readable",
                 practice -> {
                     certificate(practice, "127.0.0.2", Duration.ZERO);
                     Files.setPosixFilePermissions(
@@ -404,7 +410,7 @@ class DoctorTest {
                     practice.edit("node1.key", "ca.crt");
                 });
         fault(
-                "node1.crt is not there",
+                "node1.crt does not exist",
                 practice -> {
                     certificate(practice, "127.0.0.2", Duration.ZERO);
                     Files.delete(practice.home.resolve("tls/node1.crt"));

@@ -12,21 +12,28 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 
-/// The agent's log. [System.Logger] and libraries end up here through `java.util.logging`.
+/// The agent's log. [System.Logger] and libraries write to it through `java.util.logging`.
 ///
-/// Our own loggers have the configured level. Libraries are quiet: they start at WARNING, unless
-/// `log.loggers` names them.
+/// Tamada's loggers use the configured level. Libraries log at WARNING and above, and known noisy
+/// loggers at ERROR and above, unless `log.loggers` sets their level.
 public final class AgentLog implements AutoCloseable {
 
     private static final String NAME = "patroni.log";
     private static final String OURS = "io.tamada";
 
-    /// What the engine logs here is CRITICAL, a level that [System.Logger] lacks.
+    /// Records of this logger are written as CRITICAL, a level that [System.Logger] lacks.
     private static final String CRITICAL = "io.tamada.ha.critical";
+
+    /// Loggers whose warnings need no action. Netty warns on a host without a MAC address, and then
+    /// uses random bytes in its channel IDs. The etcd backend has a shaded copy of Netty.
+    private static final List<String> NOISY =
+            List.of(
+                    "io.netty.util.internal.MacAddressUtil",
+                    "io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil");
 
     private final PrintStream stderr;
     private final QueueHandler handler;
-    // Held, because the log manager itself only holds them weakly.
+    // Strong references, because the log manager holds loggers weakly.
     private final List<Logger> configured = new ArrayList<>();
     private LogSettings settings;
 
@@ -38,7 +45,8 @@ public final class AgentLog implements AutoCloseable {
 
     /// Takes over all logging of this process.
     ///
-    /// @throws IOException when the log file can't be written; the message says which and why
+    /// @throws IOException if the log file cannot be written; the message gives the file and the
+    ///   cause
     public static AgentLog start(LogSettings settings, Redactor redactor, PrintStream stderr)
             throws IOException {
         QueueHandler handler =
@@ -54,9 +62,9 @@ public final class AgentLog implements AutoCloseable {
         return log;
     }
 
-    /// Puts changed settings in force. The directory stays once there is one.
+    /// Applies changed settings. The log directory cannot change once it is set.
     ///
-    /// @throws IOException when the log file can't be written; everything stays as it was
+    /// @throws IOException if the log file cannot be written; the previous settings stay in effect
     public synchronized void configure(LogSettings changed, Redactor redactor) throws IOException {
         LogSettings next =
                 settings.directory() == null ? changed : changed.in(settings.directory());
@@ -75,6 +83,7 @@ public final class AgentLog implements AutoCloseable {
                         ? Level.WARNING
                         : next.level().level();
         level("", quiet);
+        NOISY.forEach(name -> level(name, Level.SEVERE));
         level(OURS, next.level().level());
         level(CRITICAL, Level.ALL);
         Logger.getLogger(CRITICAL)
@@ -85,7 +94,7 @@ public final class AgentLog implements AutoCloseable {
         next.loggers().forEach((name, level) -> level(ourName(name), level.level()));
     }
 
-    /// The logger that does the work of one of Patroni's modules; any other name as it is.
+    /// Maps the name of a Patroni module to the equivalent logger. Other names are unchanged.
     private static String ourName(String name) {
         return switch (name) {
             case "patroni" -> OURS;
@@ -116,19 +125,19 @@ public final class AgentLog implements AutoCloseable {
                         settings.mode());
     }
 
-    /// How many records wait to be written.
+    /// Returns the number of queued records.
     public int queueSize() {
         return handler.size();
     }
 
-    /// How many records were dropped because the queue was full.
+    /// Returns the number of records dropped because the queue was full.
     public long recordsLost() {
         return handler.lostRecords();
     }
 
-    /// Writes what waits, for at most two seconds, and lets go of the log.
+    /// Writes the queued records, for at most two seconds, and detaches the handler.
     ///
-    /// @return true when everything was written
+    /// @return true if all records were written
     public boolean finish() {
         boolean complete = handler.finish();
         Logger root = Logger.getLogger("");

@@ -3,15 +3,21 @@ package io.tamada.agent.log;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.logging.SimpleFormatter;
 
-/// Keeps the heartbeat short: "Lock owner …" is written only where something else than an ordinary
-/// heartbeat follows, and if so configured an ordinary heartbeat that equals the one before is left
-/// out.
+/// Shortens the heartbeat lines of the HA loop, as Patroni does. "Lock owner: …" is written only if
+/// the next line is not a "no action" line. With `deduplicate_heartbeat_logs`, a "no action" line
+/// that repeats the previous one is omitted.
+///
+/// Lines are recognized by the start of the formatted message, so a suffix such as a rule ID has no
+/// effect.
 final class HeartbeatFilter {
 
     private static final int THREADS_MAX = 64;
+    private static final Formatter MESSAGE = new SimpleFormatter();
 
     private final boolean deduplicate;
     private final boolean debug;
@@ -23,9 +29,9 @@ final class HeartbeatFilter {
         this.debug = settings.level() == LogLevel.DEBUG;
     }
 
-    /// What is to be written when this record arrives.
+    /// Returns the records to write when this record arrives.
     List<LogRecord> passes(LogRecord entry) {
-        String text = String.valueOf(entry.getMessage());
+        String text = String.valueOf(MESSAGE.formatMessage(entry));
         boolean information = entry.getLevel().intValue() <= Level.INFO.intValue();
         if (!debug && information && text.startsWith("Lock owner: ") && held.size() < THREADS_MAX) {
             LogRecord before = held.put(entry.getLongThreadID(), entry);

@@ -6,9 +6,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line's pattern with fields in Python's notation, such as `%(levelname)-8s`.
+/// A log line pattern with fields in Python's notation, such as `%(levelname)-8s`.
 ///
-/// @param parts literal text and fields in turn
+/// @param parts the literal text and the fields, in order
 record LineFormat(List<Part> parts) {
 
     private static final Pattern FIELD =
@@ -18,18 +18,18 @@ record LineFormat(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /// A piece of the pattern.
+    /// A part of the pattern.
     sealed interface Part {
         record Literal(String text) implements Part {}
 
-        /// A value, padded.
+        /// A padded field.
         ///
-        /// @param left pad on the right
-        /// @param width the least number of characters
+        /// @param left whether to left-align the value
+        /// @param width the minimum number of characters
         record Field(String name, boolean left, boolean zeros, int width) implements Part {}
     }
 
-    /// Reads a pattern; what looks like no field stays as it is, `%%` is one `%`.
+    /// Parses a pattern. Text that is not a field is literal, and `%%` is one `%`.
     static LineFormat of(String pattern) {
         List<Part> parts = new ArrayList<>();
         Matcher field = FIELD.matcher(pattern);
@@ -64,7 +64,7 @@ record LineFormat(List<Part> parts) {
                 .toList();
     }
 
-    /// The line for the values that a function gives for the fields' names.
+    /// Formats a line, using a function that maps field names to values.
     String line(UnaryOperator<String> values) {
         StringBuilder line = new StringBuilder();
         for (Part part : parts) {

@@ -10,7 +10,7 @@ import java.util.logging.Formatter;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a record a line of text or of JSON, ending with a line feed.
+/// Formats a record as a line of text or JSON, including the newline.
 final class LineFormatter extends Formatter {
 
     private final LogSettings settings;

@@ -10,7 +10,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import org.jspecify.annotations.Nullable;
 
-/// What a log line can hold, by the names that Python's `logging` gives it.
+/// The fields of a log line, named as in Python's `logging`.
 final class LogField {
 
     private static final DateTimeFormatter TIME =
@@ -20,7 +20,7 @@ final class LogField {
 
     private LogField() {}
 
-    /// The value of a field; the empty text for a name that is not known.
+    /// Returns the value of a field, or an empty string for an unknown name.
     static String value(
             String field, LogRecord entry, @Nullable String dateFormat, Redactor redactor) {
         return switch (field) {

@@ -4,8 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.logging.Level;
 
-/// The level names that are written and configured, and where they lie among those of
-/// `java.util.logging`.
+/// The log levels of the configuration and the output, mapped to those of `java.util.logging`.
 public enum LogLevel {
     DEBUG(10, Level.ALL.intValue()),
     INFO(20, Level.INFO.intValue()),
@@ -13,7 +12,7 @@ public enum LogLevel {
     ERROR(40, Level.SEVERE.intValue()),
     CRITICAL(50, Level.SEVERE.intValue() + 100);
 
-    /// Above SEVERE: the agent gives up.
+    /// Above SEVERE: the agent cannot continue.
     private static final Level HIGHEST =
             new Level("CRITICAL", Level.SEVERE.intValue() + 100) {
                 private static final long serialVersionUID = 1L;
@@ -27,7 +26,7 @@ public enum LogLevel {
         this.from = from;
     }
 
-    /// The name for a record's level.
+    /// Returns the level for a `java.util.logging` level.
     static LogLevel of(Level level) {
         LogLevel result = DEBUG;
         for (LogLevel candidate : values()) {
@@ -38,7 +37,7 @@ public enum LogLevel {
         return result;
     }
 
-    /// Reads a configured name or one of Python's numbers; INFO for anything else.
+    /// Parses a level name or a Python level number. Anything else is INFO.
     static LogLevel named(String name) {
         if (name.matches("\\d{1,9}")) {
             return Arrays.stream(values())
@@ -55,7 +54,7 @@ public enum LogLevel {
         };
     }
 
-    /// As `java.util.logging` knows it.
+    /// Returns the equivalent `java.util.logging` level.
     public Level level() {
         return switch (this) {
             case DEBUG -> Level.FINE;
@@ -66,7 +65,7 @@ public enum LogLevel {
         };
     }
 
-    /// The number that Python's `logging` gives it.
+    /// Returns the level number in Python's `logging`.
     int number() {
         return number;
     }

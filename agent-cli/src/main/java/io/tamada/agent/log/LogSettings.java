@@ -8,17 +8,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The section `log`, understood.
+/// The parsed `log` section.
 ///
-/// @param json one JSON object per line instead of text
-/// @param traces from which level on errors are written with their stack: DEBUG means only while
-///   `level` is DEBUG
-/// @param format the line's pattern
-/// @param fields of JSON lines: the field's name to the name it is written under
-/// @param dateFormat as strftime writes it; null for the standard form with milliseconds
-/// @param directory of the log file; null for stderr
-/// @param mode permissions of the log file; -1 for those that the process gives
-/// @param loggers level by name of logger
+/// @param json whether to write one JSON object per line instead of text
+/// @param traces the level at which stack traces are written: DEBUG means only if `level` is DEBUG
+/// @param format the line pattern
+/// @param fields for JSON lines, the output name of each field
+/// @param dateFormat a strftime pattern; null for the default format with milliseconds
+/// @param directory the directory of the log file; null for stderr
+/// @param mode the permissions of the log file; -1 to use the umask
+/// @param loggers the levels by logger name
 public record LogSettings(
         boolean json,
         LogLevel level,
@@ -35,7 +34,7 @@ public record LogSettings(
         Map<String, LogLevel> loggers,
         boolean deduplicateHeartbeats) {
 
-    static final String STANDARD_FORMAT = "%(asctime)s %(levelname)s: %(message)s";
+    static final String DEFAULT_FORMAT = "%(asctime)s %(levelname)s: %(message)s";
 
     private static final int QUEUE_SIZE_MAX = 1_000_000;
 
@@ -45,7 +44,7 @@ public record LogSettings(
         loggers = Map.copyOf(loggers);
     }
 
-    /// The same with another directory.
+    /// Returns a copy with another directory.
     LogSettings in(Path other) {
         return new LogSettings(
                 json,
@@ -64,8 +63,8 @@ public record LogSettings(
                 deduplicateHeartbeats);
     }
 
-    /// Reads the section; what can't be understood counts as not given, for validation has told of
-    /// it.
+    /// Parses the section. Invalid values are treated as unset, because validation has already
+    /// reported them.
     public static LogSettings of(ConfigDocument log) {
         Object format = log.at("format");
         boolean json = "json".equalsIgnoreCase(text(log, "type", "plain"));
@@ -92,7 +91,7 @@ public record LogSettings(
                 json,
                 LogLevel.named(text(log, "level", "INFO")),
                 LogLevel.named(text(log, "traceback_level", "ERROR")),
-                format instanceof String pattern && !pattern.isBlank() ? pattern : STANDARD_FORMAT,
+                format instanceof String pattern && !pattern.isBlank() ? pattern : DEFAULT_FORMAT,
                 fields(format),
                 date.isBlank() ? null : date,
                 fixed,
@@ -105,7 +104,7 @@ public record LogSettings(
                 Values.bool(log.at("deduplicate_heartbeat_logs")).orElse(false));
     }
 
-    /// Patroni's "no limit" is the largest size here.
+    /// Patroni's "no limit" maps to the maximum size.
     private static int queueSize(ConfigDocument log) {
         long given = Values.integer(log.at("max_queue_size")).orElse(1000);
         return (int) (given <= 0 ? QUEUE_SIZE_MAX : Math.min(given, QUEUE_SIZE_MAX));
@@ -127,22 +126,22 @@ public record LogSettings(
             case String pattern ->
                     LineFormat.of(pattern).fields().forEach(field -> fields.put(field, field));
             case null, default ->
-                    LineFormat.of(STANDARD_FORMAT)
+                    LineFormat.of(DEFAULT_FORMAT)
                             .fields()
                             .forEach(field -> fields.put(field, field));
         }
         return fields;
     }
 
-    private static String text(ConfigDocument log, String key, String standard) {
+    private static String text(ConfigDocument log, String key, String fallback) {
         Object value = log.at(key);
         return value == null || value instanceof Map || value instanceof List
-                ? standard
+                ? fallback
                 : value.toString();
     }
 
-    private static long number(ConfigDocument log, String key, long standard, long min, long max) {
-        long value = Values.integer(log.at(key)).orElse(standard);
-        return value < min || value > max ? standard : value;
+    private static long number(ConfigDocument log, String key, long fallback, long min, long max) {
+        long value = Values.integer(log.at(key)).orElse(fallback);
+        return value < min || value > max ? fallback : value;
     }
 }

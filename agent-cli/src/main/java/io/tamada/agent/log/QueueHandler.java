@@ -10,22 +10,22 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/// Takes records into a bounded queue and writes them on a thread of its own, so that a slow disk
-/// or a blocked pipe never holds up whoever logs. When the queue is full, records are dropped and
-/// counted, and the count is told later.
+/// Queues records and writes them on a separate thread, so that a slow disk or a blocked pipe never
+/// blocks the caller. When the queue is full, records are dropped, and their number is logged
+/// later.
 final class QueueHandler extends Handler {
 
-    private static final Duration CLOSING_MAX = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final BlockingQueue<LogRecord> queue = new LinkedBlockingQueue<>();
     private volatile int capacity;
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicLong lostInAll = new AtomicLong();
+    private final AtomicLong lostTotal = new AtomicLong();
     private final Thread writer;
     private volatile Writing writing;
     private volatile boolean closed;
 
-    /// Where lines go and how they look; replaced as one.
+    /// The sink, formatter and filter, which are replaced together.
     private record Writing(LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {}
 
     QueueHandler(int capacity, LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {
@@ -34,13 +34,12 @@ final class QueueHandler extends Handler {
         writer = Thread.ofPlatform().daemon().name("log-writer").start(this::writeAll);
     }
 
-    /// Lines look and go like this from now on; the old sink is closed once it is no longer written
-    /// to.
+    /// Replaces the output. The old sink is closed after the writer has stopped using it.
     void use(LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {
         writing = new Writing(sink, formatter, filter);
     }
 
-    /// From now on so many records may wait. Of more that wait already none is dropped.
+    /// Sets the queue capacity. Records that are already queued are not dropped.
     void hold(int records) {
         capacity = records;
     }
@@ -50,14 +49,14 @@ final class QueueHandler extends Handler {
         if (!isLoggable(entry) || closed) {
             return;
         }
-        // The caller's place would be lost in another thread.
+        // Resolve the caller now; the writer thread cannot.
         entry.getSourceClassName();
-        // Threads that see the last place at the same time all get in: one too many each, at most.
+        // Concurrent callers can exceed the capacity by at most one record each.
         if (queue.size() < capacity) {
             queue.add(entry);
         } else {
             lost.incrementAndGet();
-            lostInAll.incrementAndGet();
+            lostTotal.incrementAndGet();
         }
     }
 
@@ -100,34 +99,34 @@ final class QueueHandler extends Handler {
                 now.sink().flush();
             }
         } catch (RuntimeException e) {
-            // A record that can't be formatted must not end the log.
-            System.err.println("log: " + e);
+            // A record that cannot be formatted must not stop the writer.
+            System.err.println("Failed to write a log record: " + e);
         }
     }
 
-    /// How many records wait.
+    /// Returns the number of queued records.
     int size() {
         return queue.size();
     }
 
-    /// How many were dropped since the start.
+    /// Returns the number of records dropped since startup.
     long lostRecords() {
-        return lostInAll.get();
+        return lostTotal.get();
     }
 
     @Override
     public void flush() {
-        // The writer flushes whenever nothing waits.
+        // The writer flushes whenever the queue is empty.
     }
 
-    /// Writes what waits, for a bounded time.
+    /// Writes the queued records, with a timeout.
     ///
-    /// @return true when everything was written
+    /// @return true if all records were written
     boolean finish() {
         closed = true;
         writer.interrupt();
         try {
-            writer.join(TimeUnit.SECONDS.toMillis(CLOSING_MAX.toSeconds()));
+            writer.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -3,7 +3,7 @@ package io.tamada.agent.log;
 import io.tamada.node.log.LogSink;
 import java.io.PrintStream;
 
-/// Lines to a stream that others own, such as stderr.
+/// Writes lines to a stream that it does not close, such as stderr.
 record StreamSink(PrintStream out) implements LogSink {
 
     @Override

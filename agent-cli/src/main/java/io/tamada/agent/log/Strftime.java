@@ -4,7 +4,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/// Times as C's `strftime` writes them, as far as logs use it.
+/// The subset of C's `strftime` that log formats use.
 final class Strftime {
 
     private Strftime() {}

@@ -1,5 +1,5 @@
-/// The agent's log: lines in the form that tools around Patroni read, through a bounded queue, to
-/// stderr or a rotating file.
+/// The agent's log. Lines have Patroni's format and pass through a bounded queue to stderr or a
+/// rotating file.
 @NullMarked
 package io.tamada.agent.log;
 

@@ -61,6 +61,41 @@ class AgentLogTest {
     }
 
     @Test
+    void nettyWarnsAboutAMissingMacAddressOnlyIfItsLoggerIsConfigured() throws IOException {
+        String plain = "io.netty.util.internal.MacAddressUtil";
+        String shaded = "io.grpc.netty.shaded." + plain;
+        AgentLog log = start(Map.of());
+
+        System.getLogger(plain).log(System.Logger.Level.WARNING, "noise");
+        System.getLogger(shaded).log(System.Logger.Level.WARNING, "noise");
+        System.getLogger("io.netty.channel.X").log(System.Logger.Level.WARNING, "relevant");
+        log.configure(
+                LogSettings.of(ConfigDocument.of(Map.of("loggers", Map.of(shaded, "WARNING")))),
+                new Redactor(Set.of()));
+        System.getLogger(plain).log(System.Logger.Level.WARNING, "noise");
+        System.getLogger(shaded).log(System.Logger.Level.WARNING, "requested");
+
+        assertThat(log.finish()).isTrue();
+        assertThat(written()).contains("relevant", "requested").doesNotContain("noise");
+    }
+
+    @Test
+    void heartbeatsWithARuleIdAreRecognized() throws IOException {
+        AgentLog log = start(Map.of("deduplicate_heartbeat_logs", true));
+        System.Logger logger = System.getLogger("io.tamada.x");
+        String leads = "no action. I am (a), the leader with the lock";
+
+        for (String text : new String[] {leads, leads, "PAUSE: " + leads, "PAUSE: " + leads}) {
+            logger.log(System.Logger.Level.INFO, "Lock owner: {0}; I am {1}", "a", "a");
+            logger.log(System.Logger.Level.INFO, "{0} [{1}]", text, "leads");
+        }
+
+        assertThat(log.finish()).isTrue();
+        assertThat(written().lines().map(line -> line.replaceFirst("^.* INFO: ", "")))
+                .containsExactly(leads + " [leads]", "PAUSE: " + leads + " [leads]");
+    }
+
+    @Test
     void aChangedLevelTakesEffect() throws IOException {
         AgentLog log = start(Map.of());
         System.Logger logger = System.getLogger("io.tamada.x");

@@ -11,17 +11,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Whether `pg_hba.conf`, as it is or will be, lets the agent itself in, and the other members to
-/// stream and to rewind.
+/// Checks that the current or future `pg_hba.conf` allows the agent to connect, and the other
+/// members to replicate and to run `pg_rewind`.
 final class AccessCheck implements Check {
 
     private static final String NAME = "pg_hba";
 
-    /// What somebody logs in for, and what comes of it when he can't.
+    /// The purpose of a connection, and the consequence if it is rejected.
     private enum Purpose {
-        STEER("postgres", "steer this server", "the agent can't see or steer its own server"),
-        STREAM("replication", "stream", "that member can't follow when this one is the primary"),
-        REWIND("postgres", "rewind", "that member can't be rewound when this one is the primary");
+        MANAGE("postgres", "manage this server", "the agent cannot monitor or manage its server"),
+        STREAM(
+                "replication",
+                "replicate",
+                "that member cannot replicate when this member is the primary"),
+        REWIND(
+                "postgres",
+                "run pg_rewind",
+                "that member cannot be rewound when this member is the primary");
 
         private final String database;
         private final String verb;
@@ -35,11 +41,11 @@ final class AccessCheck implements Check {
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        password(patient, "replication", found);
-        password(patient, "superuser", found);
-        Source source = source(patient);
+        password(context, "replication", found);
+        password(context, "superuser", found);
+        Source source = source(context);
         if (source == null) {
             return found;
         }
@@ -49,30 +55,30 @@ final class AccessCheck implements Check {
                         found.add(
                                 Diagnosis.problem(
                                         NAME,
-                                        source.name() + ": '" + line + "' makes no sense",
-                                        "PostgreSQL doesn't start with such a line, and a running one keeps the old ones",
-                                        "write it as: host replication USER ADDRESS/LENGTH METHOD")));
+                                        source.name() + ": '" + line + "' is not a valid entry",
+                                        "PostgreSQL does not start with an invalid entry, and a running server keeps its previous rules",
+                                        "use the format: host replication USER ADDRESS/LENGTH METHOD")));
         rules.openToAll()
                 .forEach(line ->
                         found.add(
                                 Diagnosis.warning(
                                         NAME,
                                         source.name() + ": '" + line + "'",
-                                        "whoever reaches the port is let in without a password",
-                                        "name the network of the members, and the method scram-sha-256")));
-        Server own = ServerCheck.own(patient);
-        if (own != null && !Values.bool(patient.postgresql().at("use_unix_socket")).orElse(false)) {
+                                        "any client that reaches the port can connect without a password",
+                                        "restrict the entry to the network of the members, and use the method scram-sha-256")));
+        Server own = ServerCheck.own(context);
+        if (own != null && !Values.bool(context.postgresql().at("use_unix_socket")).orElse(false)) {
             String host = own.host().equals("localhost") ? "127.0.0.1" : own.host();
-            connection(patient, source, rules, host, "superuser", Purpose.STEER, found);
+            connection(context, source, rules, host, "superuser", Purpose.MANAGE, found);
         }
-        for (String host : hosts(patient)) {
-            connection(patient, source, rules, host, "replication", Purpose.STREAM, found);
-            if (Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false)) {
+        for (String host : hosts(context)) {
+            connection(context, source, rules, host, "replication", Purpose.STREAM, found);
+            if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)) {
                 String role =
-                        patient.text("postgresql", "authentication", "rewind", "username") == null
+                        context.text("postgresql", "authentication", "rewind", "username") == null
                                 ? "superuser"
                                 : "rewind";
-                connection(patient, source, rules, host, role, Purpose.REWIND, found);
+                connection(context, source, rules, host, role, Purpose.REWIND, found);
             }
         }
         return found;
@@ -80,16 +86,16 @@ final class AccessCheck implements Check {
 
     private record Source(String name, List<String> lines) {}
 
-    /// The configured lines, else those that are there, else those that a new cluster gets; null
-    /// when nobody can tell.
-    private static @Nullable Source source(DiagnosticContext patient) {
-        if (DiagnosticContext.text(patient.postgresql(), "parameters", "hba_file") != null) {
+    /// Returns the configured entries, else those in the existing file, else those of a new
+    /// cluster. Returns null if they cannot be determined.
+    private static @Nullable Source source(DiagnosticContext context) {
+        if (DiagnosticContext.text(context.postgresql(), "parameters", "hba_file") != null) {
             return null;
         }
-        if (patient.postgresql().at("pg_hba") instanceof List<?> list) {
+        if (context.postgresql().at("pg_hba") instanceof List<?> list) {
             return new Source("postgresql.pg_hba", list.stream().map(String::valueOf).toList());
         }
-        Path file = patient.dataDir().resolve("pg_hba.conf");
+        Path file = context.dataDir().resolve("pg_hba.conf");
         if (Files.isReadable(file)) {
             try {
                 return new Source(file.toString(), Files.readAllLines(file));
@@ -97,7 +103,7 @@ final class AccessCheck implements Check {
                 return null;
             }
         }
-        if (!patient.local().mayInitialize() || patient.text("bootstrap", "method") != null) {
+        if (!context.local().mayInitialize() || context.text("bootstrap", "method") != null) {
             return null;
         }
         List<String> lines =
@@ -107,61 +113,61 @@ final class AccessCheck implements Check {
                                 "host all all ::1/128 trust",
                                 "host replication all 127.0.0.1/32 trust",
                                 "host replication all ::1/128 trust"));
-        if (patient.local().document().at("bootstrap", "pg_hba") instanceof List<?> list) {
+        if (context.local().document().at("bootstrap", "pg_hba") instanceof List<?> list) {
             list.forEach(line -> lines.add(String.valueOf(line)));
         }
         return new Source("bootstrap.pg_hba", lines);
     }
 
-    /// The other members, else this one's own address, since all usually have the same lines.
-    private static Set<String> hosts(DiagnosticContext patient) {
-        Set<String> hosts = new LinkedHashSet<>(patient.otherHosts());
-        String own = patient.text("postgresql", "connect_address");
+    /// Returns the other members' hosts, else this member's address, because all members usually
+    /// have the same entries.
+    private static Set<String> hosts(DiagnosticContext context) {
+        Set<String> hosts = new LinkedHashSet<>(context.otherHosts());
+        String own = context.text("postgresql", "connect_address");
         if (hosts.isEmpty() && own != null) {
             HostPort.parse(own, 5432).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
         }
         return hosts;
     }
 
-    private static void password(DiagnosticContext patient, String role, List<Diagnosis> found) {
+    private static void password(DiagnosticContext context, String role, List<Diagnosis> found) {
         String empty = "";
-        if (empty.equals(patient.text("postgresql", "authentication", role, "password"))) {
+        if (empty.equals(context.text("postgresql", "authentication", role, "password"))) {
             found.add(
                     Diagnosis.warning(
                             NAME,
-                            patient.named("postgresql", "authentication", role, "password")
+                            context.named("postgresql", "authentication", role, "password")
                                     + ": is empty",
                             "PostgreSQL never accepts an empty password",
-                            "give one, or take the setting out and use certificates"));
+                            "set a password, or remove the setting and use certificates"));
         }
     }
 
     private static void connection(
-            DiagnosticContext patient,
+            DiagnosticContext context,
             Source source,
             HbaRules rules,
             String host,
             String role,
             Purpose purpose,
             List<Diagnosis> found) {
-        String user = patient.user(role);
+        String user = context.user(role);
         String caller = "user " + user + " from " + host;
         String aim = " to " + purpose.verb;
         boolean noTls =
-                "disable".equals(patient.text("postgresql", "authentication", role, "sslmode"));
+                "disable".equals(context.text("postgresql", "authentication", role, "sslmode"));
         String problem =
                 switch (rules.asks(purpose.database, user, host, noTls)) {
                     case ADMITTED -> null;
                     case PASSWORD ->
-                            patient.text("postgresql", "authentication", role, "password") == null
-                                    ? "asks "
+                            context.text("postgresql", "authentication", role, "password") == null
+                                    ? "requires a password for "
                                             + caller
-                                            + " for a password"
                                             + aim
-                                            + ", and none is configured"
+                                            + ", but none is configured"
                                     : null;
                     case REJECTED -> "rejects " + caller + aim;
-                    case NO_LINE -> "has no line for " + caller + aim;
+                    case NO_LINE -> "has no entry for " + caller + aim;
                 };
         if (problem != null) {
             found.add(
@@ -169,12 +175,12 @@ final class AccessCheck implements Check {
                             NAME,
                             source.name() + " " + problem,
                             purpose.without,
-                            "add a line like: host %s %s %s scram-sha-256"
+                            "add an entry such as: host %s %s %s scram-sha-256"
                                     .formatted(purpose.database, user, column(host))));
         }
     }
 
-    /// A host as it stands in a line: an address with its length, or a name.
+    /// Formats a host for the address field: a CIDR address or a host name.
     private static String column(String host) {
         return host.contains(":") ? host + "/128" : host.matches("[0-9.]+") ? host + "/32" : host;
     }

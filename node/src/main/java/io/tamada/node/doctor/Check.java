@@ -2,9 +2,9 @@ package io.tamada.node.doctor;
 
 import java.util.List;
 
-/// One kind of question to a machine and its configuration. Changes nothing.
+/// A read-only check of the host and its configuration.
 interface Check {
 
-    /// What is wrong; empty when nothing is. Takes a bounded time.
-    List<Diagnosis> examine(DiagnosticContext patient) throws InterruptedException;
+    /// Returns the findings; empty if there are none. Completes in bounded time.
+    List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException;
 }

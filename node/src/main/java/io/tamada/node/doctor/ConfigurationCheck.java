@@ -4,14 +4,14 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.Finding.Severity;
 import java.util.List;
 
-/// What the validation and the look at files and ports have found, explained.
+/// Adds a reason and a fix to the findings of the validation and the preflight checks.
 final class ConfigurationCheck implements Check {
 
     static final String NAME = "configuration";
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
-        return explained(patient.findings());
+    public List<Diagnosis> examine(DiagnosticContext context) {
+        return explained(context.findings());
     }
 
     static List<Diagnosis> explained(List<Finding> findings) {
@@ -28,21 +28,20 @@ final class ConfigurationCheck implements Check {
                 NAME,
                 cut < 0 ? text : text.substring(0, cut),
                 why(finding),
-                cut < 0 ? "correct it there" : text.substring(cut + 2));
+                cut < 0 ? "correct the setting" : text.substring(cut + 2));
     }
 
     private static String why(Finding finding) {
-        if (finding.text().contains("don't fit into ttl")
-                || finding.text().contains("doesn't fit into ttl")) {
-            return "a leader has to be able to try twice within the time that its lease lives";
+        if (finding.text().contains("loop_wait=") && finding.text().contains("ttl=")) {
+            return "a leader must have time for two renewal attempts before its lease expires";
         }
         if (finding.text().contains("without authentication")) {
-            return "anyone who reaches the port can move the primary and change the configuration";
+            return "any client that reaches the port can trigger a switchover and change the configuration";
         }
         return switch (finding.severity()) {
-            case REFUSED -> "the agent doesn't start with it";
-            case INVALID -> "the agent starts, and does something else than what is written";
-            case NOTICE -> "it may not do what it was meant to";
+            case REFUSED -> "the agent does not start with this configuration";
+            case INVALID -> "the agent starts, but does not behave as configured";
+            case NOTICE -> "the setting may not have the intended effect";
         };
     }
 }

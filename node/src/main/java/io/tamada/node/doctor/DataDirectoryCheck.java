@@ -20,28 +20,28 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What lies in the data directory, and whether a server can be started from it or made in it.
+/// Checks that a server can be started from the data directory, or initialized in it.
 final class DataDirectoryCheck implements Check {
 
     private static final String NAME = "data directory";
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) throws InterruptedException {
+    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
-        Path data = patient.dataDir();
-        if (patient.hasData()) {
-            access(patient, data, found);
-            structure(patient, data, found);
-            control(patient, data, found);
+        Path data = context.dataDir();
+        if (context.hasData()) {
+            access(context, data, found);
+            structure(context, data, found);
+            control(context, data, found);
         } else if (Files.isDirectory(data)) {
-            foreign(patient, found);
+            foreign(context, found);
         }
-        birth(patient, found);
-        customConf(patient, found);
+        bootstrap(context, found);
+        customConf(context, found);
         return found;
     }
 
-    private static void access(DiagnosticContext patient, Path data, List<Diagnosis> found) {
+    private static void access(DiagnosticContext context, Path data, List<Diagnosis> found) {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)
@@ -51,10 +51,10 @@ final class DataDirectoryCheck implements Check {
                 found.add(
                         Diagnosis.problem(
                                 NAME,
-                                patient.named("postgresql", "data_dir")
-                                        + ": others may enter "
+                                context.named("postgresql", "data_dir")
+                                        + ": other users have access to "
                                         + data,
-                                "PostgreSQL refuses to start from a directory that is open to others",
+                                "PostgreSQL does not start if other users have access to the data directory",
                                 "chmod 0700 " + data + " (or 0750)"));
             }
             Object owner = Files.getAttribute(data, "unix:uid");
@@ -63,29 +63,29 @@ final class DataDirectoryCheck implements Check {
                 found.add(
                         Diagnosis.problem(
                                 NAME,
-                                data + " belongs to the user with the number " + owner,
-                                "PostgreSQL refuses to start from a directory that isn't its user's own",
+                                data + " is owned by another user, UID " + owner,
+                                "PostgreSQL starts only as the owner of the data directory",
                                 "start the agent as that user, or change the owner"));
             }
         } catch (IOException | UnsupportedOperationException e) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            data + " can't be looked at: " + e.getMessage(),
-                            "nothing can be started from it",
-                            "give it to this user"));
+                            data + " is not accessible: " + e.getMessage(),
+                            "PostgreSQL cannot start from it",
+                            "make this user its owner"));
         }
     }
 
-    private static void structure(DiagnosticContext patient, Path data, List<Diagnosis> found)
+    private static void structure(DiagnosticContext context, Path data, List<Diagnosis> found)
             throws InterruptedException {
         if (!Files.isRegularFile(data.resolve("global/pg_control"))) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            data + " has PG_VERSION, and no global/pg_control",
-                            "it is the rest of something: no server can be started from it",
-                            "after pg_upgrade, point data_dir at the new directory; else restore it, or empty it so that it is cloned"));
+                            data + " has PG_VERSION but no global/pg_control",
+                            "the data directory is incomplete, so PostgreSQL cannot start from it",
+                            "after pg_upgrade, set data_dir to the new directory; otherwise restore it, or empty it so that it is cloned"));
         }
         Path wal = data.resolve("pg_wal");
         if (!Files.isDirectory(wal)) {
@@ -93,11 +93,11 @@ final class DataDirectoryCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            wal + (dangling ? " leads to nothing" : " is not there"),
-                            "PostgreSQL can't start without its WAL",
-                            "mount the file system that it leads to, or restore it; never make it anew"));
+                            wal + (dangling ? " is a broken symbolic link" : " does not exist"),
+                            "PostgreSQL cannot start without its WAL",
+                            "mount the file system that holds the WAL, or restore it; never replace it with an empty directory"));
         }
-        Programs programs = new Programs(patient);
+        Programs programs = new Programs(context);
         Path server = programs.find("postgres");
         OptionalInt version = server == null ? OptionalInt.empty() : programs.major(server);
         String own = firstLine(data.resolve("PG_VERSION"));
@@ -106,12 +106,12 @@ final class DataDirectoryCheck implements Check {
                     Diagnosis.problem(
                             NAME,
                             data
-                                    + " was made by PostgreSQL "
+                                    + " was initialized by PostgreSQL "
                                     + own
-                                    + ", and the programs are of version "
+                                    + ", but the executables are version "
                                     + version.getAsInt(),
-                            "a server starts from data of its own major version alone",
-                            "set postgresql.bin_dir to the programs of version "
+                            "PostgreSQL starts only from a data directory of the same major version",
+                            "set postgresql.bin_dir to the executables of version "
                                     + own
                                     + ", or upgrade the data with pg_upgrade"));
         }
@@ -125,44 +125,43 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void control(DiagnosticContext patient, Path data, List<Diagnosis> found)
+    private static void control(DiagnosticContext context, Path data, List<Diagnosis> found)
             throws InterruptedException {
-        Path program = new Programs(patient).find("pg_controldata");
+        Path program = new Programs(context).find("pg_controldata");
         if (program == null || !Files.isRegularFile(data.resolve("global/pg_control"))) {
             return;
         }
-        CommandResult told = new Programs(patient).run(program, data.toString());
-        if (!told.succeeded()) {
+        CommandResult result = new Programs(context).run(program, data.toString());
+        if (!result.succeeded()) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            told.problem("pg_controldata " + data),
-                            "the state of the data can't be told, and no server started from it",
-                            "see what the program says; restore from a backup, or empty the directory"));
+                            result.problem("pg_controldata " + data),
+                            "the state of the data directory is unknown, so PostgreSQL cannot be started from it",
+                            "check the output of pg_controldata; restore from a backup, or empty the directory"));
             return;
         }
-        if (told.out().contains("WARNING: Calculated CRC checksum does not match")) {
+        if (result.out().contains("WARNING: Calculated CRC checksum does not match")) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            data + ": the checksum of global/pg_control doesn't match",
-                            "it is damaged, or of another version: PostgreSQL refuses to start from it",
-                            "restore from a backup, or empty the directory so that it is cloned anew"));
+                            data + ": the checksum of global/pg_control does not match",
+                            "the file is corrupt or from another version, so PostgreSQL does not start",
+                            "restore from a backup, or empty the directory so that it is cloned again"));
         }
-        Map<String, String> values = values(told.out());
-        identity(patient, values.get("Database system identifier"), found);
+        Map<String, String> values = values(result.out());
+        identity(context, values.get("Database system identifier"), found);
         boolean hints = "on".equals(values.get("wal_log_hints setting"));
         boolean checksums = !"0".equals(values.getOrDefault("Data page checksum version", "0"));
-        if (Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false)
+        if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)
                 && !hints
                 && !checksums) {
             found.add(
                     Diagnosis.warning(
                             "rewind",
                             data + " has neither data checksums nor wal_log_hints",
-                            "pg_rewind refuses such data, so that a former primary has to be cloned anew",
-                            "leave wal_log_hints on in the dynamic configuration and restart PostgreSQL, or run"
-                                    + " pg_checksums --enable while it is stopped"));
+                            "pg_rewind requires one of them, so a former primary must be reinitialized",
+                            "set wal_log_hints to on in the dynamic configuration and restart PostgreSQL, or run pg_checksums --enable while it is stopped"));
         }
     }
 
@@ -179,36 +178,37 @@ final class DataDirectoryCheck implements Check {
     }
 
     private static void identity(
-            DiagnosticContext patient, @Nullable String own, List<Diagnosis> found) {
-        ClusterView view = patient.view();
+            DiagnosticContext context, @Nullable String own, List<Diagnosis> found) {
+        ClusterView view = context.view();
         SystemId cluster = view == null ? null : view.systemId();
         if (cluster != null && own != null && !own.equals(cluster.value())) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            patient.dataDir()
-                                    + " is of another cluster: its system identifier is "
+                            context.dataDir()
+                                    + " belongs to a different cluster: its system identifier is "
                                     + own
-                                    + ", that of "
-                                    + patient.local().scope()
-                                    + " is "
+                                    + ", but cluster "
+                                    + context.local().scope()
+                                    + " has "
                                     + cluster.value(),
-                            "a member whose data has another origin never joins: the agent doesn't start",
-                            "correct scope or data_dir; to give the data up, empty the directory"));
+                            "a member with a different system identifier cannot join, so the agent does not start",
+                            "correct scope or data_dir; to discard the data, empty the directory"));
         }
     }
 
-    /// The manager knows what is PostgreSQL's own in a directory without data.
-    private static void foreign(DiagnosticContext patient, List<Diagnosis> found)
+    /// Checks a directory without data for unrelated files. The manager knows which files belong to
+    /// PostgreSQL.
+    private static void foreign(DiagnosticContext context, List<Diagnosis> found)
             throws InterruptedException {
         try {
             PostgresSettings settings =
                     PostgresSettings.of(
-                            patient.local().scope(),
-                            patient.local().name(),
-                            patient.postgresql(),
-                            patient.local().document().section("bootstrap"));
-            try (PostgresManager manager = new PostgresManager(settings, patient.time())) {
+                            context.local().scope(),
+                            context.local().name(),
+                            context.postgresql(),
+                            context.local().document().section("bootstrap"));
+            try (PostgresManager manager = new PostgresManager(settings, context.time())) {
                 String problem = manager.problem();
                 if (problem != null) {
                     int cut = problem.indexOf(": ");
@@ -216,7 +216,7 @@ final class DataDirectoryCheck implements Check {
                             Diagnosis.problem(
                                     NAME,
                                     cut < 0 ? problem : problem.substring(0, cut),
-                                    "the agent doesn't start: it never deletes what isn't PostgreSQL's",
+                                    "the agent does not start, because it never deletes files that do not belong to PostgreSQL",
                                     cut < 0
                                             ? "empty the directory, or choose another"
                                             : problem.substring(cut + 2)));
@@ -227,39 +227,39 @@ final class DataDirectoryCheck implements Check {
                     Diagnosis.problem(
                             ConfigurationCheck.NAME,
                             String.valueOf(e.getMessage()),
-                            "the agent doesn't start with it",
-                            "correct it there"));
+                            "the agent does not start with this configuration",
+                            "correct the setting"));
         }
     }
 
-    /// A cluster that nobody may make.
-    private static void birth(DiagnosticContext patient, List<Diagnosis> found) {
-        ClusterView view = patient.view();
-        boolean nobodyYet =
+    /// Warns if the cluster does not exist and this member cannot bootstrap it.
+    private static void bootstrap(DiagnosticContext context, List<Diagnosis> found) {
+        ClusterView view = context.view();
+        boolean noCluster =
                 view != null
                         && view.initialization() instanceof Initialization.Absent
                         && view.members().isEmpty();
-        if (nobodyYet && !patient.hasData() && !patient.local().mayInitialize()) {
+        if (noCluster && !context.hasData() && !context.local().mayInitialize()) {
             found.add(
                     Diagnosis.warning(
                             NAME,
                             "the cluster "
-                                    + patient.local().scope()
-                                    + " doesn't exist, and this member has no bootstrap section",
-                            "it waits for another member that makes the cluster, for ever if none may",
+                                    + context.local().scope()
+                                    + " does not exist, and this member has no bootstrap section",
+                            "this member waits indefinitely for another member to bootstrap the cluster",
                             "add a bootstrap section, or correct scope and namespace"));
         }
     }
 
-    private static void customConf(DiagnosticContext patient, List<Diagnosis> found) {
-        String file = DiagnosticContext.text(patient.postgresql(), "custom_conf");
+    private static void customConf(DiagnosticContext context, List<Diagnosis> found) {
+        String file = DiagnosticContext.text(context.postgresql(), "custom_conf");
         if (file != null && !file.isBlank() && !Files.isReadable(Path.of(file))) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            "postgresql.custom_conf: '" + file + "' can't be read",
-                            "PostgreSQL includes it, and doesn't start without",
-                            "make it, or take the setting out"));
+                            "postgresql.custom_conf: '" + file + "' is not readable",
+                            "postgresql.conf includes this file, so PostgreSQL does not start without it",
+                            "create the file, or remove the setting"));
         }
     }
 }

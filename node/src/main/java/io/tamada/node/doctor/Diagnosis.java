@@ -4,19 +4,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Something that doesn't work, or won't when it is needed.
+/// A finding of `tamada doctor`.
 ///
-/// @param check who found it, for instance `store`
-/// @param what is wrong, with the place or the value
-/// @param why it matters
-/// @param remedy what to do
+/// @param check the name of the check, for example `store`
+/// @param what the finding, with its location or value
+/// @param why the consequence
+/// @param remedy the fix
 public record Diagnosis(Severity severity, String check, String what, String why, String remedy) {
 
-    /// How bad it is.
+    /// The severity of a finding.
     public enum Severity {
-        /// The member won't start, or won't do what it is there for.
+        /// The member will not start, or will not work correctly.
         PROBLEM,
-        /// It works, and is less safe or useful than it could be.
+        /// The member works, but is less safe or useful than it could be.
         WARNING
     }
 
@@ -32,13 +32,13 @@ public record Diagnosis(Severity severity, String check, String what, String why
         return severity == Severity.PROBLEM;
     }
 
-    /// Three lines for people.
+    /// Returns the finding as three lines of text.
     public String text() {
         return "%s: %s: %s%n    why: %s%n    fix: %s%n"
                 .formatted(isProblem() ? "problem" : "warning", check, what, why, remedy);
     }
 
-    /// The same for programs.
+    /// Returns the fields of the JSON output.
     public Map<String, @Nullable Object> fields() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("severity", isProblem() ? "problem" : "warning");

@@ -17,13 +17,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// All that the checks look at.
+/// The input of the checks.
 ///
-/// @param local nothing in it is refused
-/// @param findings of the validation, and about files and ports
+/// @param local a configuration without fatal findings
+/// @param findings the findings of the validation and the preflight checks
 /// @param environment the process environment
-/// @param serverRuns whether a postmaster of this data directory is at work
-/// @param view what the store says; null when it doesn't answer
+/// @param serverRuns whether a postmaster is running on this data directory
+/// @param view the cluster state in the DCS; null if the DCS is unreachable
 public record DiagnosticContext(
         LocalConfiguration local,
         List<Finding> findings,
@@ -37,7 +37,7 @@ public record DiagnosticContext(
         return new DiagnosticContext(local, findings, environment, machine, time, serverRuns, seen);
     }
 
-    /// The dynamic configuration: the store's, else what a new cluster begins with.
+    /// Returns the dynamic configuration from the DCS, else the initial one of a new cluster.
     ConfigDocument dynamic() {
         ClusterView seen = view;
         Versioned<ConfigDocument> stored = seen == null ? null : seen.config();
@@ -48,13 +48,13 @@ public record DiagnosticContext(
         return ClusterSettings.of(dynamic());
     }
 
-    /// The `postgresql` section in force: the dynamic one with the local one laid over it.
+    /// Returns the effective `postgresql` section: the local one merged over the dynamic one.
     ConfigDocument postgresql() {
         return PostgresSettings.merge(
                 dynamic().section("postgresql"), local.document().section("postgresql"));
     }
 
-    /// The text at a path of the local configuration; null when there is none.
+    /// Returns the value at a path of the local configuration, or null.
     @Nullable String text(String... path) {
         return text(local.document(), path);
     }
@@ -66,7 +66,7 @@ public record DiagnosticContext(
                 : value.toString();
     }
 
-    /// A setting's name with the place where it was given.
+    /// Returns the name of a setting and the location where it is set.
     String named(String... path) {
         return String.join(".", path) + " (" + local.placeOf(path) + ")";
     }
@@ -80,13 +80,13 @@ public record DiagnosticContext(
         return java.nio.file.Files.isRegularFile(dataDir().resolve("PG_VERSION"));
     }
 
-    /// The user's name for a role of ours: `superuser`, `replication` or `rewind`.
+    /// Returns the user name for `superuser`, `replication` or `rewind`.
     String user(String role) {
         String user = text("postgresql", "authentication", role, "username");
         return user == null ? "postgres" : user;
     }
 
-    /// Hosts of the other members, as the store has them, else as an embedded store's section does.
+    /// Returns the other members' hosts from the DCS, else from the section of the embedded DCS.
     Set<String> otherHosts() {
         Set<String> hosts = new LinkedHashSet<>();
         ClusterView seen = view;
@@ -108,7 +108,7 @@ public record DiagnosticContext(
         return hosts;
     }
 
-    /// How many members the cluster has with this one, as far as anybody can tell.
+    /// Returns the number of known members, including this one.
     int members() {
         ClusterView seen = view;
         int known = 1;
@@ -118,7 +118,7 @@ public record DiagnosticContext(
         return Math.max(known, 1 + partners().size());
     }
 
-    /// Whom an embedded store's section names besides this member.
+    /// Returns the partner addresses of the embedded DCS.
     private List<String> partners() {
         List<String> partners = new ArrayList<>();
         if (local.document().at(local.storeSection(), "partner_addrs") instanceof List<?> list) {
@@ -127,7 +127,7 @@ public record DiagnosticContext(
         return partners;
     }
 
-    /// True when the store is made of the members themselves, and so can't answer before they run.
+    /// Whether the members run the DCS themselves, so that it is unreachable until they start.
     boolean storeIsEmbedded() {
         return local.document().at(local.storeSection(), "self_addr") != null;
     }

@@ -6,7 +6,7 @@ import io.tamada.ha.dcs.ReadResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Looks at a machine and a configuration before anything is started. Changes nothing.
+/// Runs read-only checks of the host and the configuration before anything is started.
 public final class Doctor {
 
     private static final List<Check> CHECKS =
@@ -21,37 +21,37 @@ public final class Doctor {
                     new ServerCheck(),
                     new MembersCheck(),
                     new FencingCheck(),
-                    new RoomCheck());
+                    new ResourceCheck());
 
     private Doctor() {}
 
-    /// Asks the store, and then everything else.
+    /// Reads the DCS, then runs all other checks.
     ///
-    /// @param patient without a view
-    /// @return what is wrong, each thing once; empty when nothing is
-    public static List<Diagnosis> examine(DiagnosticContext patient, DcsProviders providers)
+    /// @param context a context without a view
+    /// @return the distinct findings; empty if there are none
+    public static List<Diagnosis> examine(DiagnosticContext context, DcsProviders providers)
             throws InterruptedException {
-        return examine(patient, StoreVisit.to(patient, providers));
+        return examine(context, StoreProbe.to(context, providers));
     }
 
-    static List<Diagnosis> examine(DiagnosticContext patient, StoreVisit visit)
+    static List<Diagnosis> examine(DiagnosticContext context, StoreProbe probe)
             throws InterruptedException {
         DiagnosticContext seen =
-                visit.result() instanceof ReadResult.Seen(var view)
-                        ? patient.seeing(view)
-                        : patient;
-        List<Diagnosis> found = new ArrayList<>(new StoreCheck(visit).examine(seen));
+                probe.result() instanceof ReadResult.Seen(var view)
+                        ? context.seeing(view)
+                        : context;
+        List<Diagnosis> found = new ArrayList<>(new StoreCheck(probe).examine(seen));
         for (Check check : CHECKS) {
             found.addAll(check.examine(seen));
         }
-        // The worst first, otherwise in the order of the checks.
+        // Problems first, then in the order of the checks.
         return found.stream()
                 .distinct()
                 .sorted(java.util.Comparator.comparing(Diagnosis::severity))
                 .toList();
     }
 
-    /// What there is to say about a configuration with which nothing can be looked at.
+    /// Returns the findings for a configuration that is too broken for the other checks to run.
     public static List<Diagnosis> refused(List<Finding> findings) {
         return ConfigurationCheck.explained(findings);
     }

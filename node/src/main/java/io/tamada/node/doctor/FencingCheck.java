@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is to stop PostgreSQL when the agent can't: the lease guard and the watchdog.
+/// Checks the lease guard and the watchdog, which stop PostgreSQL when the agent cannot.
 final class FencingCheck implements Check {
 
     private static final Set<String> OFF = Set.of("off", "false", "disable", "disabled");
@@ -19,24 +19,24 @@ final class FencingCheck implements Check {
     private static final long MARGIN_SECONDS = 5;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        guard(patient, found);
-        String mode = word(patient.text("watchdog", "mode"));
+        guard(context, found);
+        String mode = word(context.text("watchdog", "mode"));
         String device =
-                Objects.requireNonNullElse(patient.text("watchdog", "device"), "/dev/watchdog");
-        if (OFF.contains(word(patient.text("lease_guard")))
+                Objects.requireNonNullElse(context.text("watchdog", "device"), "/dev/watchdog");
+        if (OFF.contains(word(context.text("lease_guard")))
                 && (OFF.contains(mode) || !Files.isWritable(Path.of(device)))) {
             found.add(
                     Diagnosis.warning(
                             "fencing",
                             "lease_guard is off and there is no watchdog, so this member leads without fencing",
-                            "when the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
+                            "if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
                             "remove lease_guard: off, or set up a watchdog"));
         }
         if (!OFF.contains(mode)) {
-            device(patient, REQUIRED.contains(mode), found);
-            margin(patient, REQUIRED.contains(mode), found);
+            device(context, REQUIRED.contains(mode), found);
+            margin(context, REQUIRED.contains(mode), found);
         }
         return found;
     }
@@ -45,12 +45,12 @@ final class FencingCheck implements Check {
         return text == null ? "" : text.toLowerCase(Locale.ROOT);
     }
 
-    private static void guard(DiagnosticContext patient, List<Diagnosis> found) {
-        String mode = word(patient.text("lease_guard"));
-        if (OFF.contains(mode) || patient.machine().hasLeaseGuard()) {
+    private static void guard(DiagnosticContext context, List<Diagnosis> found) {
+        String mode = word(context.text("lease_guard"));
+        if (OFF.contains(mode) || context.machine().hasLeaseGuard()) {
             return;
         }
-        String what = "the program lease-guard is not available, or can't be run";
+        String what = "the lease-guard executable is missing or cannot be run";
         String remedy =
                 "use a build for this architecture, put lease-guard on the PATH, or set -Dtamada.native.dir to a directory that is not mounted noexec";
         found.add(
@@ -63,27 +63,26 @@ final class FencingCheck implements Check {
                         : Diagnosis.warning(
                                 "lease guard",
                                 what,
-                                "when the agent is killed or frozen, its PostgreSQL goes on accepting writes"
-                                        + " after another member has taken over",
+                                "if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
                                 remedy));
     }
 
-    private static void device(DiagnosticContext patient, boolean required, List<Diagnosis> found) {
-        String given = patient.text("watchdog", "device");
+    private static void device(DiagnosticContext context, boolean required, List<Diagnosis> found) {
+        String given = context.text("watchdog", "device");
         Path device = Path.of(given == null ? "/dev/watchdog" : given);
         boolean there = Files.exists(device);
         if (there ? Files.isWritable(device) : !required && given == null) {
             return;
         }
         String what =
-                patient.named("watchdog", "device")
+                context.named("watchdog", "device")
                         + ": "
                         + device
-                        + (there ? " can't be written by this user" : " is not there");
+                        + (there ? " is not writable by this user" : " does not exist");
         String remedy =
                 there
-                        ? "give it to this user with a udev rule"
-                        : "load a driver (modprobe softdog), name another device, or set watchdog.mode: off";
+                        ? "grant this user write access with a udev rule"
+                        : "load a driver (modprobe softdog), specify another device, or set watchdog.mode: off";
         found.add(
                 required
                         ? Diagnosis.problem(
@@ -94,31 +93,31 @@ final class FencingCheck implements Check {
                         : Diagnosis.warning(
                                 "watchdog",
                                 what,
-                                "a machine that hangs is not reset, and nobody is told",
+                                "the member runs without a watchdog, so a hung host is not reset",
                                 remedy));
     }
 
-    private static void margin(DiagnosticContext patient, boolean required, List<Diagnosis> found) {
-        if (!required && patient.text("watchdog", "safety_margin") == null) {
+    private static void margin(DiagnosticContext context, boolean required, List<Diagnosis> found) {
+        if (!required && context.text("watchdog", "safety_margin") == null) {
             return;
         }
-        HaTimings timings = patient.cluster().timings();
+        HaTimings timings = context.cluster().timings();
         long ttl = timings.ttl().toSeconds();
         long margin =
-                Values.integer(patient.text("watchdog", "safety_margin")).orElse(MARGIN_SECONDS);
+                Values.integer(context.text("watchdog", "safety_margin")).orElse(MARGIN_SECONDS);
         long timeout = margin == -1 ? ttl / 2 : ttl - margin;
         if (timeout < timings.loopWait().toSeconds()) {
             found.add(
                     Diagnosis.problem(
                             "watchdog",
-                            patient.named("watchdog", "safety_margin")
-                                    + ": leaves the watchdog "
+                            context.named("watchdog", "safety_margin")
+                                    + ": leaves a watchdog timeout of "
                                     + timeout
-                                    + " s of the ttl of "
+                                    + " s with a ttl of "
                                     + ttl
-                                    + " s, less than loop_wait",
-                            "a healthy machine would be reset between two turns, so that the watchdog is not used",
-                            "choose a smaller margin, or a longer ttl"));
+                                    + " s, which is less than loop_wait",
+                            "a healthy host would be reset between two HA cycles, so the watchdog is not used",
+                            "decrease safety_margin, or increase ttl"));
         }
     }
 }

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Lines of `pg_hba.conf`, of which the first that fits a connection decides.
+/// The entries of `pg_hba.conf`. The first entry that matches a connection applies.
 ///
-/// What can't be decided from the lines alone (groups, included files, host names that aren't known
-/// here) counts as fitting and permitting: no alarm is raised on a guess.
+/// Anything that cannot be evaluated from the entries alone (groups, included files, unresolvable
+/// host names) is assumed to match and to allow the connection, to avoid false alarms.
 record HbaRules(List<Rule> rules, List<String> wrong) {
 
     private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|[^\\s,]+");
@@ -36,6 +36,8 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
                     "bsd",
                     "oauth");
 
+    /// One entry.
+    ///
     /// @param fields type, databases, users, address (empty for local), method
     record Rule(String line, List<String> fields) {
         String method() {
@@ -43,10 +45,10 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
         }
     }
 
-    /// What the rules say to a connection.
+    /// The result of evaluating the entries for a connection.
     enum Answer {
         ADMITTED,
-        /// By a password that has to be known.
+        /// Allowed with a password.
         PASSWORD,
         REJECTED,
         NO_LINE
@@ -97,8 +99,7 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
                 : null;
     }
 
-    /// What they say to a user who comes from a host, to a database or, as `replication`, to
-    /// stream.
+    /// Evaluates a connection of a user from a host to a database, or to `replication`.
     Answer asks(String database, String user, String host, boolean tlsRefused) {
         for (Rule rule : rules) {
             String type = rule.fields().get(0);
@@ -119,7 +120,9 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
         return Answer.NO_LINE;
     }
 
-    /// @param notAll a name that `all` doesn't stand for
+    /// Whether a database or user list matches a name.
+    ///
+    /// @param notAll a name that `all` does not match
     private static boolean names(String list, String wanted, String notAll, String user) {
         Matcher word = WORD.matcher(list);
         while (word.find()) {
@@ -145,7 +148,7 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
         }
     }
 
-    /// Lines by which everybody gets in without a password.
+    /// Returns the entries that allow connections from any address without a password.
     List<String> openToAll() {
         return rules.stream()
                 .filter(rule -> rule.method().equals("trust"))

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The machine that this runs on.
+/// The local Linux host.
 public final class LinuxMachine implements Machine {
 
     private static final Pattern LIMIT =

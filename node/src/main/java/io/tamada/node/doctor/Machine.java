@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// What the operating system tells of itself.
+/// Information about the host from the operating system.
 public interface Machine {
 
-    /// Bytes that this user may still write to the file system that a path is on or will be on;
-    /// empty when that isn't known.
+    /// Returns the bytes available to this user on the file system that contains, or will contain,
+    /// a path; empty if unknown.
     OptionalLong usableBytes(Path path);
 
-    /// The hard limits of this process, by the names that `/proc/self/limits` has for them; without
-    /// those that are unlimited.
+    /// Returns the hard limits of this process by their names in `/proc/self/limits`. Unlimited
+    /// resources are omitted.
     Map<String, Long> hardLimits();
 
-    /// Whether the program that fences PostgreSQL when the agent can't is there.
+    /// Whether the `lease-guard` executable is available.
     boolean hasLeaseGuard();
 }

@@ -14,18 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Whether the other members can be reached, and what time they have.
+/// Checks that the other members are reachable, and compares their clocks with the local clock.
 final class MembersCheck implements Check {
 
     private static final String NAME = "members";
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /// Clocks are told in whole seconds.
+    /// Members report their time in whole seconds.
     private static final Duration OFFSET_MAX = Duration.ofSeconds(2);
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) throws InterruptedException {
-        ClusterView view = patient.view();
+    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
+        ClusterView view = context.view();
         List<Peer> others = new ArrayList<>();
         List<Diagnosis> found = new ArrayList<>();
         if (view != null) {
@@ -33,7 +33,7 @@ final class MembersCheck implements Check {
                     .values()
                     .forEach(member -> {
                         String url = member.apiUrl();
-                        if (url != null && !member.name().equals(patient.local().name())) {
+                        if (url != null && !member.name().equals(context.local().name())) {
                             others.add(new Peer(member.name(), url));
                         }
                     });
@@ -44,26 +44,26 @@ final class MembersCheck implements Check {
         try (HttpPeerClient client =
                 new HttpPeerClient(
                         PeerSettings.of(
-                                patient.local().document().section("ctl"),
-                                patient.local().document().section("restapi")))) {
-            Instant before = patient.time().wall();
+                                context.local().document().section("ctl"),
+                                context.local().document().section("restapi")))) {
+            Instant before = context.time().wall();
             Map<MemberName, PeerClock> clocks =
-                    client.clocks(others, Deadline.after(patient.time(), PATIENCE));
-            Instant after = patient.time().wall();
+                    client.clocks(others, Deadline.after(context.time(), TIMEOUT));
+            Instant after = context.time().wall();
             for (Peer peer : others) {
                 PeerClock clock = clocks.get(peer.name());
                 if (clock != null) {
-                    judge(peer, clock, before, after, found);
+                    compare(peer, clock, before, after, found);
                 }
             }
         } catch (IOException | IllegalArgumentException e) {
-            // The files are looked at by a check of their own.
+            // TlsCheck reports problems with the certificate files.
             return found;
         }
         return found;
     }
 
-    private static void judge(
+    private static void compare(
             Peer peer, PeerClock clock, Instant before, Instant after, List<Diagnosis> found) {
         switch (clock) {
             case PeerClock.Silent(String problem) ->
@@ -74,12 +74,12 @@ final class MembersCheck implements Check {
                                             + peer.name()
                                             + " at "
                                             + peer.apiUrl()
-                                            + " doesn't answer: "
+                                            + " is unreachable: "
                                             + (problem.startsWith("ConnectException")
-                                                    ? "nobody listens there"
+                                                    ? "connection refused"
                                                     : problem),
-                                    "members that can't ask each other don't know who is ahead, and none may take over",
-                                    "see that its agent runs, and that this machine reaches it (firewall, TLS)"));
+                                    "members that cannot reach each other cannot compare WAL positions, which can prevent a failover",
+                                    "check that its agent is running and reachable from this host (firewall, TLS)"));
             case PeerClock.Shows(Instant at) -> {
                 Instant latest = at.plusSeconds(1);
                 Duration ahead = Duration.between(after, at);
@@ -95,9 +95,9 @@ final class MembersCheck implements Check {
                                             + offset.toSeconds()
                                             + " s "
                                             + (offset.equals(ahead) ? "ahead of" : "behind")
-                                            + " this machine's",
-                                    "schedules, certificates and logs go by the clock; leases don't",
-                                    "synchronise the clocks of all members (chrony, systemd-timesyncd)"));
+                                            + " the clock of this host",
+                                    "schedules, certificates and logs depend on the clock; leases do not",
+                                    "synchronize the clocks of all members (chrony, systemd-timesyncd)"));
                 }
             }
         }

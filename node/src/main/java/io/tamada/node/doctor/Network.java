@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Set;
 
-/// The address column of `pg_hba.conf`.
+/// Evaluates the address field of `pg_hba.conf`.
 final class Network {
 
     private static final Set<String> WORDS = Set.of("all", "samehost", "samenet");
@@ -13,7 +13,7 @@ final class Network {
 
     private Network() {}
 
-    /// Whether a text can stand there.
+    /// Whether a text is a valid address field.
     static boolean isAddress(String text) {
         if (WORDS.contains(text)) {
             return true;
@@ -23,7 +23,7 @@ final class Network {
         }
         int slash = text.indexOf('/');
         if (slash < 0) {
-            // PostgreSQL wants a length or a mask beside a bare address.
+            // PostgreSQL requires a prefix length or a mask with an IP address.
             return false;
         }
         try {
@@ -41,7 +41,7 @@ final class Network {
         return text.equals("all") || text.endsWith("/0") || text.endsWith("/0.0.0.0");
     }
 
-    /// Whether a host may be in it; true where that can't be told here.
+    /// Whether the address field matches a host; true if that cannot be determined.
     static boolean mayHold(String text, String host) {
         int slash = text.indexOf('/');
         if (slash < 0) {

@@ -12,26 +12,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's programs, as the configuration finds them.
+/// Locates and runs the configured PostgreSQL executables.
 final class Programs {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)(?:\\.(\\d+))?");
 
-    private final DiagnosticContext patient;
+    private final DiagnosticContext context;
 
-    Programs(DiagnosticContext patient) {
-        this.patient = patient;
+    Programs(DiagnosticContext context) {
+        this.context = context;
     }
 
-    /// Where a program is; null when it isn't there.
+    /// Returns the path of an executable, or null if it is not found.
     @Nullable Path find(String program) {
-        String renamed = patient.text("postgresql", "bin_name", program);
+        String renamed = context.text("postgresql", "bin_name", program);
         String name = renamed == null ? program : renamed;
-        String directory = patient.text("postgresql", "bin_dir");
+        String directory = context.text("postgresql", "bin_dir");
         String where =
                 directory == null || directory.isBlank()
-                        ? patient.environment().getOrDefault("PATH", "")
+                        ? context.environment().getOrDefault("PATH", "")
                         : directory;
         for (String each : where.split(":", -1)) {
             if (!each.isBlank() && Files.isExecutable(Path.of(each, name))) {
@@ -41,7 +41,7 @@ final class Programs {
         return null;
     }
 
-    /// What a program prints of itself; empty where it can't be run or says something else.
+    /// Returns the major version of an executable; empty if it cannot be run or prints no version.
     OptionalInt major(Path program) throws InterruptedException {
         Matcher version = VERSION.matcher(run(program, "--version").out());
         if (!version.find()) {
@@ -56,6 +56,6 @@ final class Programs {
                 Command.of(program.toString())
                         .plus(java.util.List.of(arguments))
                         .with(Map.of("LANG", "C", "LC_ALL", "C"));
-        return new CommandRunner().run(command, PATIENCE);
+        return new CommandRunner().run(command, TIMEOUT);
     }
 }

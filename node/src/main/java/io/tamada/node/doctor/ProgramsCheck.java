@@ -9,23 +9,23 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// Programs that will be run: PostgreSQL's, and those that the configuration names.
+/// Checks the PostgreSQL executables and the commands in the configuration.
 final class ProgramsCheck implements Check {
 
     private static final String NAME = "programs";
     private static final int OLDEST = 12;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) throws InterruptedException {
+    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
-        versions(patient, found);
-        commands(patient, found);
+        versions(context, found);
+        commands(context, found);
         return found;
     }
 
-    private static void versions(DiagnosticContext patient, List<Diagnosis> found)
+    private static void versions(DiagnosticContext context, List<Diagnosis> found)
             throws InterruptedException {
-        Programs programs = new Programs(patient);
+        Programs programs = new Programs(context);
         Path server = programs.find("postgres");
         if (server == null) {
             return;
@@ -35,9 +35,9 @@ final class ProgramsCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            server + " --version tells no version of PostgreSQL",
-                            "it can't be run, or is another program, so that no server can be started",
-                            "run it by hand to see why; correct postgresql.bin_dir"));
+                            server + " --version did not report a PostgreSQL version",
+                            "the file cannot be run or is not PostgreSQL, so the server cannot be started",
+                            "run it manually to see the error, or correct postgresql.bin_dir"));
             return;
         }
         if (version.getAsInt() < OLDEST) {
@@ -45,20 +45,22 @@ final class ProgramsCheck implements Check {
                     Diagnosis.problem(
                             NAME,
                             server + " is PostgreSQL " + version.getAsInt(),
-                            "its recovery is configured in another way than that of PostgreSQL 12 and later",
-                            "upgrade to a version that is maintained"));
+                            "versions before PostgreSQL 12 configure recovery differently and are not supported",
+                            "upgrade to a supported version"));
         }
         for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
             same(programs, name, server, version.getAsInt(), found);
         }
-        if (Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false)) {
+        if (Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false)) {
             if (programs.find("pg_rewind") == null) {
                 found.add(
                         Diagnosis.problem(
                                 NAME,
-                                "pg_rewind is not beside " + server + ", and use_pg_rewind is on",
-                                "a former primary with WAL of its own can't rejoin without being cloned anew",
-                                "install it (it belongs to the server's package), or set use_pg_rewind to false"));
+                                "pg_rewind was not found next to "
+                                        + server
+                                        + ", but use_pg_rewind is on",
+                                "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
+                                "install it (it is part of the server package), or set use_pg_rewind to false"));
             } else {
                 same(programs, "pg_rewind", server, version.getAsInt(), found);
             }
@@ -75,72 +77,72 @@ final class ProgramsCheck implements Check {
                     Diagnosis.problem(
                             NAME,
                             program
-                                    + " is of version "
+                                    + " is version "
                                     + own.getAsInt()
-                                    + ", "
+                                    + ", but "
                                     + server
-                                    + " of "
+                                    + " is version "
                                     + version,
-                            "programs of another version refuse the data directory, when they are needed most",
-                            "set postgresql.bin_dir to the directory of one version"));
+                            "executables of another major version reject the data directory when they are needed",
+                            "set postgresql.bin_dir to a directory with the executables of one version"));
         }
     }
 
-    private static void commands(DiagnosticContext patient, List<Diagnosis> found) {
-        if (patient.postgresql().at("callbacks") instanceof Map<?, ?> callbacks) {
+    private static void commands(DiagnosticContext context, List<Diagnosis> found) {
+        if (context.postgresql().at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
                     command(
-                            patient,
+                            context,
                             "postgresql.callbacks." + event,
                             command,
-                            "it is run on the event, and nothing would happen then",
+                            "the callback will not run when its event occurs",
                             found));
         }
         for (String key : List.of("pre_promote", "before_stop")) {
             command(
-                    patient,
+                    context,
                     "postgresql." + key,
-                    patient.postgresql().at(key),
+                    context.postgresql().at(key),
                     key.equals("pre_promote")
-                            ? "a promotion is given up when it fails"
-                            : "it would not run before PostgreSQL stops",
+                            ? "a promotion is canceled if this command fails"
+                            : "the command will not run before PostgreSQL stops",
                     found);
         }
-        if (patient.postgresql().at("create_replica_methods") instanceof List<?> methods) {
+        if (context.postgresql().at("create_replica_methods") instanceof List<?> methods) {
             methods.stream()
                     .map(String::valueOf)
                     .filter(method -> !method.equals("basebackup"))
                     .forEach(method ->
                             command(
-                                    patient,
+                                    context,
                                     "postgresql." + method + ".command",
-                                    patient.postgresql().at(method, "command") == null
+                                    context.postgresql().at(method, "command") == null
                                             ? method
-                                            : patient.postgresql().at(method, "command"),
-                                    "a replica can't be made by this method",
+                                            : context.postgresql().at(method, "command"),
+                                    "a replica cannot be created with this method",
                                     found));
         }
         for (String key : List.of("post_bootstrap", "post_init")) {
             command(
-                    patient,
+                    context,
                     "bootstrap." + key,
-                    patient.local().document().at("bootstrap", key),
-                    "a new cluster is thrown away again when it fails",
+                    context.local().document().at("bootstrap", key),
+                    "the bootstrap is canceled and the new cluster is discarded if this command fails",
                     found);
         }
-        String method = patient.text("bootstrap", "method");
+        String method = context.text("bootstrap", "method");
         if (method != null) {
             command(
-                    patient,
+                    context,
                     "bootstrap." + method + ".command",
-                    patient.local().document().at("bootstrap", method, "command"),
-                    "no cluster can be made without it",
+                    context.local().document().at("bootstrap", method, "command"),
+                    "the cluster cannot be bootstrapped without this command",
                     found);
         }
     }
 
     private static void command(
-            DiagnosticContext patient,
+            DiagnosticContext context,
             String setting,
             @Nullable Object value,
             String why,
@@ -149,13 +151,16 @@ final class ProgramsCheck implements Check {
             return;
         }
         String program = value.toString().strip().split("\\s+", 2)[0].replaceAll("[\"']", "");
-        if (isThere(program, patient.environment().getOrDefault("PATH", ""))) {
+        if (isThere(program, context.environment().getOrDefault("PATH", ""))) {
             return;
         }
         found.add(
                 Diagnosis.problem(
                         NAME,
-                        setting + ": '" + program + "' is no program that this user can run",
+                        setting
+                                + ": '"
+                                + program
+                                + "' was not found or is not executable by this user",
                         why,
                         "correct the path, or make it executable (chmod +x)"));
     }

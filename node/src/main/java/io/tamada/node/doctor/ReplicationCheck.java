@@ -7,98 +7,97 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Whether the dynamic configuration leaves every member its sender and its slot, and says what
-/// PostgreSQL needs.
+/// Checks that the dynamic configuration provides a WAL sender and a slot for every member, and
+/// that the rewind and synchronous replication settings can work.
 final class ReplicationCheck implements Check {
 
     private static final String NAME = "replication";
-    private static final long STANDARD = 10;
+    private static final long DEFAULT_LIMIT = 10;
 
-    /// A base backup takes two connections for a while.
+    /// A base backup uses two connections.
     private static final long BACKUP = 2;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        ClusterSettings cluster = patient.cluster();
-        int others = patient.members() - 1;
+        ClusterSettings cluster = context.cluster();
+        int others = context.members() - 1;
         atLeast(
-                patient,
+                context,
                 "max_wal_senders",
                 others + BACKUP,
-                others + " other members, and " + BACKUP + " for a base backup",
+                others + " other members and " + BACKUP + " base backup connections",
                 found);
         if (cluster.useSlots()) {
             int permanent = cluster.permanentSlots().size();
             atLeast(
-                    patient,
+                    context,
                     "max_replication_slots",
                     others + (long) permanent,
                     others + " other members and " + permanent + " permanent slots",
                     found);
         }
-        rewind(patient, found);
-        synchronous(patient, cluster.replication(), others, found);
+        rewind(context, found);
+        synchronous(context, cluster.replication(), others, found);
         return found;
     }
 
     private static void atLeast(
-            DiagnosticContext patient,
+            DiagnosticContext context,
             String name,
             long needed,
-            String whom,
+            String purpose,
             List<Diagnosis> found) {
-        OptionalLong value = Values.integer(patient.dynamic().at("postgresql", "parameters", name));
-        if (value.orElse(STANDARD) < needed) {
+        OptionalLong value = Values.integer(context.dynamic().at("postgresql", "parameters", name));
+        if (value.orElse(DEFAULT_LIMIT) < needed) {
             found.add(
                     Diagnosis.problem(
                             NAME,
                             name
                                     + " is "
-                                    + value.orElse(STANDARD)
-                                    + "; needed are "
+                                    + value.orElse(DEFAULT_LIMIT)
+                                    + ", but must be at least "
                                     + needed
-                                    + ": "
-                                    + whom,
-                            "some member can't follow the leader, and is missing when it is needed",
-                            "raise it in the dynamic configuration (bootstrap.dcs before the cluster is made,"
-                                    + " tamadactl edit-config later)"));
+                                    + " for "
+                                    + purpose,
+                            "some members cannot replicate from the leader, and are not available for a failover",
+                            "increase it in the dynamic configuration (bootstrap.dcs before bootstrap, tamadactl edit-config afterwards)"));
         }
     }
 
-    /// A new cluster that could never be rewound.
-    private static void rewind(DiagnosticContext patient, List<Diagnosis> found) {
-        boolean wanted = Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false);
-        Object hints = patient.dynamic().at("postgresql", "parameters", "wal_log_hints");
+    /// Warns if `pg_rewind` could never run on a new cluster.
+    private static void rewind(DiagnosticContext context, List<Diagnosis> found) {
+        boolean wanted = Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false);
+        Object hints = context.dynamic().at("postgresql", "parameters", "wal_log_hints");
         boolean off = hints != null && !Values.bool(hints).orElse(true);
         boolean checksums =
-                String.valueOf(patient.local().document().at("bootstrap", "initdb"))
+                String.valueOf(context.local().document().at("bootstrap", "initdb"))
                         .contains("data-checksums");
-        if (wanted && off && !checksums && !patient.hasData()) {
+        if (wanted && off && !checksums && !context.hasData()) {
             found.add(
                     Diagnosis.warning(
                             "rewind",
                             "wal_log_hints is off, and the cluster will have no data checksums",
-                            "pg_rewind refuses such data, so that a former primary has to be cloned anew",
-                            "add data-checksums to bootstrap.initdb, or leave wal_log_hints on"));
+                            "pg_rewind requires one of them, so a former primary must be reinitialized",
+                            "add data-checksums to bootstrap.initdb, or set wal_log_hints to on"));
         }
     }
 
     private static void synchronous(
-            DiagnosticContext patient, ReplicationMode mode, int others, List<Diagnosis> found) {
+            DiagnosticContext context, ReplicationMode mode, int others, List<Diagnosis> found) {
         int wanted = mode.isStrict() ? mode.wanted() : 0;
-        boolean known = patient.view() != null && !patient.view().members().isEmpty();
+        boolean known = context.view() != null && !context.view().members().isEmpty();
         if (known && wanted > others) {
             found.add(
                     Diagnosis.problem(
                             NAME,
                             "synchronous_node_count is "
                                     + wanted
-                                    + " and strict, and there are "
+                                    + " in strict mode, but there are only "
                                     + others
                                     + " other members",
-                            "commits wait for standbys that there aren't",
-                            "add members, or lower synchronous_node_count"));
+                            "commits block until enough synchronous standbys are available",
+                            "add members, or decrease synchronous_node_count"));
         }
     }
 }

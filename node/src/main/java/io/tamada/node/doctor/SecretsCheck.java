@@ -8,50 +8,50 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who may read passwords, and whether the agent can write them where PostgreSQL looks for them.
+/// Checks the permissions of files that contain passwords, and that the agent can write the
+/// password file.
 final class SecretsCheck implements Check {
 
     private static final String NAME = "secrets";
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
         for (String role : List.of("superuser", "replication", "rewind")) {
-            file(patient, role, found);
+            file(context, role, found);
         }
-        passwordFile(patient, found);
+        passwordFile(context, found);
         return found;
     }
 
-    private static void file(DiagnosticContext patient, String role, List<Diagnosis> found) {
+    private static void file(DiagnosticContext context, String role, List<Diagnosis> found) {
         String[] path = {"postgresql", "authentication", role, "password"};
-        if (patient.text(path) == null) {
+        if (context.text(path) == null) {
             return;
         }
-        String source = patient.local().placeOf(path).source();
+        String source = context.local().placeOf(path).source();
         try {
             boolean open =
                     Files.exists(Path.of(source))
                             && Files.getPosixFilePermissions(Path.of(source))
                                     .contains(PosixFilePermission.OTHERS_READ);
-            boolean told = found.stream().anyMatch(each -> each.what().startsWith(source));
-            if (open && !told) {
+            boolean reported = found.stream().anyMatch(each -> each.what().startsWith(source));
+            if (open && !reported) {
                 found.add(
                         Diagnosis.warning(
                                 NAME,
-                                source
-                                        + " holds passwords, and everybody on this machine may read it",
-                                "whoever has the superuser's password owns the data",
+                                source + " contains passwords and is world-readable",
+                                "any local user can read the passwords, and the superuser password gives full access to the data",
                                 "chmod 0600 " + source));
             }
         } catch (IOException | InvalidPathException e) {
-            // Not a file, but a variable of the environment.
+            // The source is an environment variable, not a file.
             return;
         }
     }
 
-    private static void passwordFile(DiagnosticContext patient, List<Diagnosis> found) {
-        String given = patient.text("postgresql", "pgpass");
+    private static void passwordFile(DiagnosticContext context, List<Diagnosis> found) {
+        String given = context.text("postgresql", "pgpass");
         if (given == null || given.isBlank()) {
             return;
         }
@@ -65,12 +65,12 @@ final class SecretsCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            patient.named("postgresql", "pgpass")
+                            context.named("postgresql", "pgpass")
                                     + ": "
                                     + file
-                                    + " can't be written by this user",
-                            "standbys read the replication password there, and can't follow without",
-                            "name a file in a directory that this user may write into"));
+                                    + " is not writable by this user",
+                            "a standby reads the replication password from this file, and cannot replicate without it",
+                            "specify a file in a directory that this user can write to"));
         }
     }
 }

@@ -10,33 +10,34 @@ import java.sql.SQLException;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/// A PostgreSQL server to be asked.
+/// The address of a PostgreSQL server to check.
 ///
-/// @param host a name, an address, or the directory of its Unix-domain socket
+/// @param host a host name, an IP address, or the directory of the Unix-domain socket
 record Server(String host, int port) {
 
-    private static final String PATIENCE_SECONDS = "5";
+    private static final String TIMEOUT_SECONDS = "5";
 
-    /// From a published `postgres://host:port/database`; null when it makes no sense.
+    /// Parses a published `postgres://host:port/database`; returns null if it is invalid.
     static @Nullable Server of(@Nullable String connUrl) {
         try {
-            UrlHost place = UrlHost.of(URI.create(connUrl == null ? "" : connUrl.split(",", 2)[0]));
-            return place == null
+            UrlHost address =
+                    UrlHost.of(URI.create(connUrl == null ? "" : connUrl.split(",", 2)[0]));
+            return address == null
                     ? null
-                    : new Server(place.host(), place.port() < 0 ? 5432 : place.port());
+                    : new Server(address.host(), address.port() < 0 ? 5432 : address.port());
         } catch (IllegalArgumentException e) {
             return null;
         }
     }
 
-    /// Logs in with a role of the configuration: `superuser`, `replication` or `rewind`.
-    Connection connect(DiagnosticContext patient, String role) throws SQLException {
-        return DriverManager.getConnection(url("postgres"), login(patient, role));
+    /// Connects as a configured role: `superuser`, `replication` or `rewind`.
+    Connection connect(DiagnosticContext context, String role) throws SQLException {
+        return DriverManager.getConnection(url("postgres"), login(context, role));
     }
 
-    /// Logs in as a standby would.
-    Connection replicate(DiagnosticContext patient) throws SQLException {
-        Properties login = login(patient, "replication");
+    /// Opens a replication connection, as a standby does.
+    Connection replicate(DiagnosticContext context) throws SQLException {
+        Properties login = login(context, "replication");
         login.setProperty("replication", "true");
         login.setProperty("assumeMinServerVersion", "12");
         login.setProperty("preferQueryMode", "simple");
@@ -52,15 +53,15 @@ record Server(String host, int port) {
         return host.startsWith("/");
     }
 
-    private Properties login(DiagnosticContext patient, String role) {
+    private Properties login(DiagnosticContext context, String role) {
         Properties login = new Properties();
-        login.setProperty("user", patient.user(role));
-        String password = patient.text("postgresql", "authentication", role, "password");
-        // An empty one keeps the driver from looking for a password file.
+        login.setProperty("user", context.user(role));
+        String password = context.text("postgresql", "authentication", role, "password");
+        // An empty password keeps the driver from reading a password file.
         login.setProperty("password", password == null ? "" : password);
         for (String key :
                 new String[] {"sslmode", "sslcert", "sslkey", "sslrootcert", "sslpassword"}) {
-            String value = patient.text("postgresql", "authentication", role, key);
+            String value = context.text("postgresql", "authentication", role, key);
             if (value != null) {
                 login.setProperty(key, value);
             }
@@ -71,9 +72,9 @@ record Server(String host, int port) {
             login.setProperty("socketFactoryArg", host + "/.s.PGSQL." + port);
             login.setProperty("sslmode", "disable");
         }
-        login.setProperty("connectTimeout", PATIENCE_SECONDS);
-        login.setProperty("loginTimeout", PATIENCE_SECONDS);
-        login.setProperty("socketTimeout", PATIENCE_SECONDS);
+        login.setProperty("connectTimeout", TIMEOUT_SECONDS);
+        login.setProperty("loginTimeout", TIMEOUT_SECONDS);
+        login.setProperty("socketTimeout", TIMEOUT_SECONDS);
         login.setProperty("ApplicationName", "tamada doctor");
         return login;
     }

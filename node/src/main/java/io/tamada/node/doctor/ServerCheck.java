@@ -14,35 +14,36 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Servers that run: whether the configured users get in and may do what they have to.
+/// Checks that the configured users can connect to the running servers and have the required
+/// privileges.
 final class ServerCheck implements Check {
 
     private static final String NAME = "server";
 
-    /// Where `postmaster.pid` has the socket directory, counted from 0.
+    /// The zero-based line of `postmaster.pid` that contains the socket directory.
     private static final int SOCKET_LINE = 4;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        Server own = patient.serverRuns() ? own(patient) : null;
+        Server own = context.serverRuns() ? own(context) : null;
         if (own != null) {
-            superuser(patient, own, found);
+            superuser(context, own, found);
         }
-        var view = patient.view();
+        var view = context.view();
         MemberStatus leader = view == null ? null : view.leaderMember();
-        if (leader != null && !leader.name().equals(patient.local().name())) {
+        if (leader != null && !leader.name().equals(context.local().name())) {
             Server server = Server.of(leader.connUrl());
             if (server != null) {
-                stream(patient, server, "the leader " + leader.name(), found);
+                stream(context, server, "the leader " + leader.name(), found);
             }
         }
         return found;
     }
 
-    /// Where the agent itself calls its server.
-    static @Nullable Server own(DiagnosticContext patient) {
-        return address(patient, "listen")
+    /// Returns the address that the agent uses for its own server.
+    static @Nullable Server own(DiagnosticContext context) {
+        return address(context, "listen")
                 .map(address ->
                         new Server(
                                 address.isWildcard()
@@ -54,25 +55,25 @@ final class ServerCheck implements Check {
                 .orElse(null);
     }
 
-    /// Where the other members call it.
-    private static Server published(DiagnosticContext patient, Server own) {
-        return address(patient, "connect_address")
+    /// Returns the address that the other members use for this server.
+    private static Server published(DiagnosticContext context, Server own) {
+        return address(context, "connect_address")
                 .map(address -> new Server(address.hosts().getFirst(), address.port()))
                 .orElse(own);
     }
 
-    private static Optional<HostPort> address(DiagnosticContext patient, String setting) {
-        String text = patient.text("postgresql", setting);
+    private static Optional<HostPort> address(DiagnosticContext context, String setting) {
+        String text = context.text("postgresql", setting);
         return text == null ? Optional.empty() : HostPort.parse(text, 5432);
     }
 
     /// The running server's socket if the agent uses it, else `own`.
-    private static Server forSuperuser(DiagnosticContext patient, Server own) {
-        if (!Values.bool(patient.postgresql().at("use_unix_socket")).orElse(false)) {
+    private static Server forSuperuser(DiagnosticContext context, Server own) {
+        if (!Values.bool(context.postgresql().at("use_unix_socket")).orElse(false)) {
             return own;
         }
         try {
-            List<String> lines = Files.readAllLines(patient.dataDir().resolve("postmaster.pid"));
+            List<String> lines = Files.readAllLines(context.dataDir().resolve("postmaster.pid"));
             String directory = lines.size() > SOCKET_LINE ? lines.get(SOCKET_LINE) : "";
             return directory.startsWith("/") ? new Server(directory, own.port()) : own;
         } catch (IOException e) {
@@ -80,39 +81,39 @@ final class ServerCheck implements Check {
         }
     }
 
-    private static void superuser(DiagnosticContext patient, Server own, List<Diagnosis> found) {
-        Server local = forSuperuser(patient, own);
-        try (Connection connection = local.connect(patient, "superuser");
+    private static void superuser(DiagnosticContext context, Server own, List<Diagnosis> found) {
+        Server local = forSuperuser(context, own);
+        try (Connection connection = local.connect(context, "superuser");
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 found.add(
                         Diagnosis.problem(
                                 NAME,
-                                "user " + patient.user("superuser") + " is no superuser",
-                                "the agent can't promote, read files for pg_rewind or change settings",
-                                "ALTER ROLE " + patient.user("superuser") + " SUPERUSER"));
+                                "user " + context.user("superuser") + " is not a superuser",
+                                "the agent cannot promote the server, read files for pg_rewind or change settings",
+                                "ALTER ROLE " + context.user("superuser") + " SUPERUSER"));
                 return;
             }
-            replicationRole(patient, statement, own, found);
+            replicationRole(context, statement, own, found);
             hbaFile(statement, found);
-            streaming(patient, statement, found);
-            rewindable(patient, statement, found);
+            streaming(context, statement, found);
+            rewindable(context, statement, found);
         } catch (SQLException e) {
             found.add(
                     refused(
                             "PostgreSQL at " + local,
-                            patient.user("superuser"),
+                            context.user("superuser"),
                             e,
-                            "the agent can't see or steer its own server"));
+                            "the agent cannot monitor or manage its server"));
         }
     }
 
-    private static Diagnosis refused(String whom, String user, SQLException e, String why) {
+    private static Diagnosis refused(String server, String user, SQLException e, String why) {
         String state = String.valueOf(e.getSQLState());
-        String told = String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
+        String message = String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
         return Diagnosis.problem(
                 NAME,
-                whom + " doesn't let user " + user + " in: " + told,
+                "cannot connect to " + server + " as user " + user + ": " + message,
                 why,
                 switch (state) {
                     case "28P01" ->
@@ -120,17 +121,16 @@ final class ServerCheck implements Check {
                                     + user
                                     + " PASSWORD ...)";
                     case "28000" ->
-                            "add a line to pg_hba (postgresql.pg_hba in the configuration), or give the role"
-                                    + " LOGIN";
-                    case "53300" -> "raise max_connections or max_wal_senders there";
-                    default -> "see that it runs and can be reached from here";
+                            "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), or grant LOGIN to the role";
+                    case "53300" -> "increase max_connections or max_wal_senders on that server";
+                    default -> "check that the server is running and reachable from this host";
                 });
     }
 
     private static void replicationRole(
-            DiagnosticContext patient, Statement statement, Server own, List<Diagnosis> found)
+            DiagnosticContext context, Statement statement, Server own, List<Diagnosis> found)
             throws SQLException {
-        String user = patient.user("replication");
+        String user = context.user("replication");
         String may =
                 one(
                         statement,
@@ -142,25 +142,25 @@ final class ServerCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            "there is no role " + user,
-                            "standbys log in with it, and can't follow without",
+                            "role " + user + " does not exist",
+                            "standbys connect as this role, and cannot replicate without it",
                             "CREATE ROLE " + user + " LOGIN REPLICATION PASSWORD '...'"));
         } else if (may.equals("no")) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            "role " + user + " may not replicate",
-                            "standbys log in with it, and can't follow without",
+                            "role " + user + " does not have the REPLICATION attribute",
+                            "standbys connect as this role, and cannot replicate without the attribute",
                             "ALTER ROLE " + user + " REPLICATION"));
         } else {
-            Server published = published(patient, own);
-            stream(patient, published, "PostgreSQL at " + published, found);
+            Server published = published(context, own);
+            stream(context, published, "PostgreSQL at " + published, found);
         }
     }
 
     private static void stream(
-            DiagnosticContext patient, Server server, String name, List<Diagnosis> found) {
-        try (Connection connection = server.replicate(patient);
+            DiagnosticContext context, Server server, String name, List<Diagnosis> found) {
+        try (Connection connection = server.replicate(context);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
             row.next();
@@ -168,20 +168,20 @@ final class ServerCheck implements Check {
             found.add(
                     refused(
                             name,
-                            patient.user("replication") + " (to stream)",
+                            context.user("replication") + " (for replication)",
                             e,
-                            "a standby can't follow it"));
+                            "a standby cannot replicate from this server"));
         }
     }
 
     private static void streaming(
-            DiagnosticContext patient, Statement statement, List<Diagnosis> found)
+            DiagnosticContext context, Statement statement, List<Diagnosis> found)
             throws SQLException {
-        var view = patient.view();
+        var view = context.view();
         MemberStatus leader = view == null ? null : view.leaderMember();
         if (leader == null
-                || leader.name().equals(patient.local().name())
-                || Values.bool(patient.local().document().at("tags", "nostream")).orElse(false)) {
+                || leader.name().equals(context.local().name())
+                || Values.bool(context.local().document().at("tags", "nostream")).orElse(false)) {
             return;
         }
         if (one(
@@ -195,7 +195,7 @@ final class ServerCheck implements Check {
                                     + leader.name()
                                     + " is the leader",
                             "it falls behind, and a failover to it would lose transactions",
-                            "see PostgreSQL's log and primary_conninfo; a standby that replays from the archive streams when it has caught up"));
+                            "check the PostgreSQL log and primary_conninfo; a standby that replays from the archive starts streaming when it has caught up"));
         }
     }
 
@@ -210,22 +210,22 @@ final class ServerCheck implements Check {
                     Diagnosis.problem(
                             "pg_hba",
                             "the server's pg_hba.conf, " + wrong,
-                            "PostgreSQL keeps the old lines, and doesn't start with these",
-                            "correct the line there, or in postgresql.pg_hba"));
+                            "PostgreSQL keeps its previous rules, and does not start with this file",
+                            "correct the line in that file, or in postgresql.pg_hba"));
         }
     }
 
     private static void rewindable(
-            DiagnosticContext patient, Statement statement, List<Diagnosis> found)
+            DiagnosticContext context, Statement statement, List<Diagnosis> found)
             throws SQLException {
-        boolean wanted = Values.bool(patient.postgresql().at("use_pg_rewind")).orElse(false);
+        boolean wanted = Values.bool(context.postgresql().at("use_pg_rewind")).orElse(false);
         if (wanted && "off".equals(one(statement, "SHOW full_page_writes"))) {
             found.add(
                     Diagnosis.warning(
                             "rewind",
                             "full_page_writes is off",
-                            "pg_rewind refuses a source like that, and a crash may damage the data",
-                            "switch it on"));
+                            "pg_rewind requires it on the source server, and a crash can corrupt the data",
+                            "set full_page_writes to on"));
         }
     }
 

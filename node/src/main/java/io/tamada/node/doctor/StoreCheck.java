@@ -6,82 +6,82 @@ import io.tamada.ha.model.HaTimings;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whether the store answers, how fast, and with what.
+/// Checks the reachability, latency and contents of the DCS.
 final class StoreCheck implements Check {
 
     private static final String NAME = "store";
 
-    /// A lease is renewed by several requests in turn, each of which may be tried again: one that
-    /// takes this part of the ttl leaves no room for that.
-    private static final int PART_OF_TTL = 20;
+    /// A lease renewal takes several sequential requests, and each may be retried. A request that
+    /// takes this fraction of the ttl leaves no time for that.
+    private static final int TTL_DIVISOR = 20;
 
-    private final StoreVisit visit;
+    private final StoreProbe probe;
 
-    StoreCheck(StoreVisit visit) {
-        this.visit = visit;
+    StoreCheck(StoreProbe probe) {
+        this.probe = probe;
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
-        switch (visit.result()) {
-            case ReadResult.Unknown(String problem) -> silent(patient, problem, found);
+        switch (probe.result()) {
+            case ReadResult.Unknown(String problem) -> unreachable(context, problem, found);
             case ReadResult.Seen(ClusterView view) -> {
-                latency(patient, found);
+                latency(context, found);
                 view.problems()
                         .forEach(problem ->
                                 found.add(
                                         Diagnosis.warning(
                                                 NAME,
                                                 problem,
-                                                "what can't be understood is not heeded",
+                                                "a value that cannot be parsed is ignored",
                                                 "correct it with tamadactl edit-config, or remove the key")));
-                patient.cluster()
+                context.cluster()
                         .problems()
                         .forEach(problem ->
                                 found.add(
                                         Diagnosis.warning(
                                                 NAME,
                                                 "dynamic configuration: " + problem,
-                                                "all members go by the value that is used instead",
+                                                "all members use the substituted value",
                                                 "correct it with tamadactl edit-config")));
             }
         }
         return found;
     }
 
-    private static void silent(DiagnosticContext patient, String problem, List<Diagnosis> found) {
-        if (patient.storeIsEmbedded()) {
-            // Its servers are the members: before they run, nobody is there to answer.
+    private static void unreachable(
+            DiagnosticContext context, String problem, List<Diagnosis> found) {
+        if (context.storeIsEmbedded()) {
+            // The members run the embedded DCS, so it is unreachable until they start.
             return;
         }
         found.add(
                 Diagnosis.problem(
                         NAME,
-                        patient.named(patient.local().storeSection())
-                                + ": no answer within retry_timeout ("
-                                + patient.cluster().timings().retryTimeout().toSeconds()
+                        context.named(context.local().storeSection())
+                                + ": no response within retry_timeout ("
+                                + context.cluster().timings().retryTimeout().toSeconds()
                                 + " s): "
                                 + problem,
-                        "without the store no member may lead, and a leader gives up when its lease ends",
-                        "see that the store runs and that this machine reaches it (firewall, names, TLS, user and"
-                                + " password)"));
+                        "without the DCS no member can become the leader, and a leader demotes itself when its lease expires",
+                        "check that the DCS is running and reachable from this host (firewall, DNS, TLS, credentials)"));
     }
 
-    private void latency(DiagnosticContext patient, List<Diagnosis> found) {
-        HaTimings timings = patient.cluster().timings();
-        if (visit.latency().compareTo(timings.ttl().dividedBy(PART_OF_TTL)) > 0) {
+    private void latency(DiagnosticContext context, List<Diagnosis> found) {
+        HaTimings timings = context.cluster().timings();
+        if (probe.latency().compareTo(timings.ttl().dividedBy(TTL_DIVISOR)) > 0) {
             found.add(
                     Diagnosis.warning(
                             NAME,
                             "a read took "
-                                    + visit.latency().toMillis()
+                                    + probe.latency().toMillis()
                                     + " ms, with a ttl of "
                                     + timings.ttl().toSeconds()
                                     + " s",
-                            "a little more load, and leaders lose their lease for no other reason",
-                            "give the store a faster disk and network, or choose a ttl of at least "
-                                    + (visit.latency().toSeconds() + 1) * PART_OF_TTL
+                            "with slightly more load, a healthy leader can lose its lease",
+                            "use a faster disk and network for the DCS, or set ttl to at least "
+                                    + (probe.latency().toSeconds() + 1) * TTL_DIVISOR
                                     + " s"));
         }
     }

@@ -19,129 +19,137 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates and keys: whether they are there, belong together, and how long they are valid.
+/// Checks that certificates and keys exist, match, and are valid.
 final class TlsCheck implements Check {
 
     private static final String NAME = "tls";
     private static final Duration SOON = Duration.ofDays(30);
 
-    /// Certificates that live for days are renewed by a machine, later than those of a year.
-    private static final int PART_OF_LIFE = 5;
+    /// Short-lived certificates are renewed automatically and closer to their expiry, so the
+    /// warning period is at most this fraction of the lifetime.
+    private static final int LIFETIME_DIVISOR = 5;
 
-    /// @param why what doesn't work without these files
+    /// The TLS settings of one section.
+    ///
+    /// @param why what fails without these files
     private record TlsFiles(
             String section, String cert, String key, String password, String ca, String why) {}
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext patient) {
+    public List<Diagnosis> examine(DiagnosticContext context) {
         List<Diagnosis> found = new ArrayList<>();
         check(
-                patient,
+                context,
                 new TlsFiles(
                         "restapi",
                         "certfile",
                         "keyfile",
                         "keyfile_password",
                         "cafile",
-                        "the REST API can't be served, and no member asks this one"),
+                        "the REST API is unavailable, and other members cannot reach this member"),
                 found);
         check(
-                patient,
+                context,
                 new TlsFiles(
                         "ctl",
                         "certfile",
                         "keyfile",
                         "keyfile_password",
                         "cacert",
-                        "this member can't ask the others"),
+                        "this member cannot reach the other members"),
                 found);
-        // The stores' sections have either names for them.
-        String store = patient.local().storeSection();
-        String why = "the store can't be reached";
-        check(patient, new TlsFiles(store, "cert", "key", "key_password", "cacert", why), found);
+        // The DCS sections use one of two sets of setting names.
+        String store = context.local().storeSection();
+        String why = "the DCS is unreachable";
+        check(context, new TlsFiles(store, "cert", "key", "key_password", "cacert", why), found);
         check(
-                patient,
+                context,
                 new TlsFiles(store, "certfile", "keyfile", "keyfile_password", "cafile", why),
                 found);
         return found;
     }
 
-    private static void check(DiagnosticContext patient, TlsFiles files, List<Diagnosis> found) {
-        String ca = patient.text(files.section(), files.ca());
+    private static void check(DiagnosticContext context, TlsFiles files, List<Diagnosis> found) {
+        String ca = context.text(files.section(), files.ca());
         if (ca != null && !ca.isBlank()) {
-            certificates(patient, files, files.ca(), ca, found);
+            certificates(context, files, files.ca(), ca, found);
         }
-        String cert = patient.text(files.section(), files.cert());
+        String cert = context.text(files.section(), files.cert());
         if (cert == null || cert.isBlank()) {
             return;
         }
-        List<X509Certificate> chain = certificates(patient, files, files.cert(), cert, found);
-        String given = patient.text(files.section(), files.key());
+        List<X509Certificate> chain = certificates(context, files, files.cert(), cert, found);
+        String given = context.text(files.section(), files.key());
         String key = given == null || given.isBlank() ? cert : given;
         String keySetting = given == null || given.isBlank() ? files.cert() : files.key();
-        String place = patient.named(files.section(), keySetting);
+        String location = context.named(files.section(), keySetting);
         try {
             PrivateKey secret =
                     PemFiles.privateKey(
-                            Path.of(key), patient.text(files.section(), files.password()));
+                            Path.of(key), context.text(files.section(), files.password()));
             if (!chain.isEmpty() && !PemFiles.belongTogether(secret, chain.getFirst())) {
                 found.add(
                         Diagnosis.problem(
                                 NAME,
-                                place + ": the key in " + key + " is not that of " + cert,
+                                location
+                                        + ": the key in "
+                                        + key
+                                        + " does not match the certificate in "
+                                        + cert,
                                 files.why(),
-                                "name the key that the certificate was made with"));
+                                "specify the private key of this certificate"));
             }
-            readers(place, Path.of(key), found);
+            readers(location, Path.of(key), found);
         } catch (IOException e) {
-            found.add(unreadable(place, Path.of(key), e, files.why()));
+            found.add(unreadable(location, Path.of(key), e, files.why()));
         }
         if (files.section().equals("restapi") && !chain.isEmpty()) {
-            name(patient, chain.getFirst(), found);
+            name(context, chain.getFirst(), found);
         }
     }
 
-    private static Diagnosis unreadable(String place, Path file, IOException e, String why) {
+    private static Diagnosis unreadable(String location, Path file, IOException e, String why) {
         boolean absent = e instanceof java.nio.file.NoSuchFileException;
         boolean denied = e instanceof java.nio.file.AccessDeniedException;
         String problem =
                 absent
-                        ? file + " is not there"
+                        ? file + " does not exist"
                         : denied
-                                ? file + " can't be read by this user"
+                                ? file + " is not readable by this user"
                                 : String.valueOf(e.getMessage());
         return Diagnosis.problem(
                 NAME,
-                place + ": " + problem,
+                location + ": " + problem,
                 why,
                 absent || denied
-                        ? "correct the path, or give the file to this user"
-                        : "write it anew in PEM form, and keyfile_password if it is encrypted");
+                        ? "correct the path, or grant this user read access"
+                        : "provide the file in PEM format, and set keyfile_password if the key is encrypted");
     }
 
     private static List<X509Certificate> certificates(
-            DiagnosticContext patient,
+            DiagnosticContext context,
             TlsFiles files,
             String setting,
             String path,
             List<Diagnosis> found) {
-        String place = patient.named(files.section(), setting);
+        String location = context.named(files.section(), setting);
         List<X509Certificate> result = new ArrayList<>();
         try {
             for (Certificate each : PemFiles.certificates(Path.of(path))) {
                 if (each instanceof X509Certificate certificate) {
                     result.add(certificate);
-                    validity(place, path, certificate, patient.time().wall(), files.why(), found);
+                    validity(
+                            location, path, certificate, context.time().wall(), files.why(), found);
                 }
             }
         } catch (IOException e) {
-            found.add(unreadable(place, Path.of(path), e, files.why()));
+            found.add(unreadable(location, Path.of(path), e, files.why()));
         }
         return result;
     }
 
     private static void validity(
-            String place,
+            String location,
             String path,
             X509Certificate certificate,
             Instant now,
@@ -153,46 +161,51 @@ final class TlsCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            place + ": the certificate in " + path + " has expired at " + until,
+                            location + ": the certificate in " + path + " expired at " + until,
                             why,
-                            "have a new one signed"));
+                            "renew the certificate"));
         } else if (now.isBefore(from)) {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            place + ": the certificate in " + path + " is valid only from " + from,
+                            location
+                                    + ": the certificate in "
+                                    + path
+                                    + " is not valid until "
+                                    + from,
                             why,
-                            "see whether this machine's clock is right, or wait"));
+                            "check the clock of this host, or wait until the certificate is valid"));
         } else if (now.plus(soon(from, until)).isAfter(until)) {
             found.add(
                     Diagnosis.warning(
                             NAME,
-                            place + ": the certificate in " + path + " expires at " + until,
-                            "from then on " + why,
-                            "have a new one signed; a reload (SIGHUP) puts it in force"));
+                            location + ": the certificate in " + path + " expires at " + until,
+                            "after it expires, " + why,
+                            "renew the certificate, then reload the configuration (SIGHUP)"));
         }
     }
 
     private static Duration soon(Instant from, Instant until) {
-        Duration part = Duration.between(from, until).dividedBy(PART_OF_LIFE);
+        Duration part = Duration.between(from, until).dividedBy(LIFETIME_DIVISOR);
         return part.compareTo(SOON) < 0 ? part : SOON;
     }
 
-    private static void readers(String place, Path key, List<Diagnosis> found) throws IOException {
+    private static void readers(String location, Path key, List<Diagnosis> found)
+            throws IOException {
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
             found.add(
                     Diagnosis.warning(
                             NAME,
-                            place + ": everybody on this machine may read the key " + key,
-                            "whoever has it can pass for this member",
+                            location + ": the private key " + key + " is world-readable",
+                            "any local user can use it to impersonate this member",
                             "chmod 0600 " + key));
         }
     }
 
-    /// Clients that verify names see the one that others connect to.
+    /// Checks that the certificate covers the connect address, which clients verify.
     private static void name(
-            DiagnosticContext patient, X509Certificate certificate, List<Diagnosis> found) {
-        String connect = patient.text("restapi", "connect_address");
+            DiagnosticContext context, X509Certificate certificate, List<Diagnosis> found) {
+        String connect = context.text("restapi", "connect_address");
         String host =
                 connect == null
                         ? null
@@ -203,12 +216,12 @@ final class TlsCheck implements Check {
             found.add(
                     Diagnosis.warning(
                             NAME,
-                            patient.named("restapi", "certfile")
-                                    + ": the certificate doesn't bear the name "
+                            context.named("restapi", "certfile")
+                                    + ": the certificate does not include the name "
                                     + host
-                                    + " of restapi.connect_address",
-                            "clients and members that verify names (ctl.verify_peers: full) refuse to talk to it",
-                            "have it signed again with that name as a subject alternative name"));
+                                    + " from restapi.connect_address",
+                            "clients and members that verify host names (ctl.verify_peers: full) reject the connection",
+                            "reissue the certificate with that name as a subject alternative name"));
         }
     }
 
@@ -228,7 +241,8 @@ final class TlsCheck implements Check {
         }
     }
 
-    /// IPv6 in the notation that certificates are read in; the host itself when it is a name.
+    /// Formats an IPv6 address as the JDK does for certificates. Any other host gets a trailing
+    /// dot.
     private static String canonical(String host) {
         try {
             return host.contains(":") ? InetAddress.getByName(host).getHostAddress() : host + ".";

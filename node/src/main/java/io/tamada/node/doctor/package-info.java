@@ -1,4 +1,4 @@
-/// The checks of `tamada doctor`. They change nothing.
+/// The read-only checks of `tamada doctor`.
 @NullMarked
 package io.tamada.node.doctor;
 

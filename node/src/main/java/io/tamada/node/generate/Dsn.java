@@ -16,10 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where a server is and who asks, as libpq's programs are told: `host=h port=5432 user=u`, or
-/// `postgresql://u@h:5432/db`; what is left out comes from `PGHOST` and its like.
+/// A libpq connection string: `host=h port=5432 user=u` or `postgresql://u@h:5432/db`. Omitted
+/// parameters come from `PGHOST` and the other libpq variables.
 ///
-/// @param settings by libpq's names
+/// @param settings the parameters by their libpq names
 record Dsn(Map<String, String> settings) {
 
     private static final Pattern PAIR =
@@ -27,12 +27,12 @@ record Dsn(Map<String, String> settings) {
                     "\\s*(\\w+)\\s*=\\s*(?:'((?:[^'\\\\]|\\\\.)*)'|((?:[^\\s'\\\\]|\\\\.)*))(?=\\s|$)");
     private static final List<String> SOCKET_DIRECTORIES = List.of("/var/run/postgresql", "/tmp");
 
-    /// The driver makes its sockets by class name.
+    /// The driver loads its socket factory by class name.
     private static final String SOCKET_FACTORY = "io.tamada.pg.process.UnixSocketFactory";
 
-    private static final String ANSWER_SECONDS = "10";
+    private static final String TIMEOUT_SECONDS = "10";
 
-    /// libpq's names to the driver's.
+    /// Maps libpq parameter names to JDBC property names.
     private static final Map<String, String> DRIVER_NAMES =
             Map.of(
                     "user", "user",
@@ -47,9 +47,11 @@ record Dsn(Map<String, String> settings) {
         settings = Map.copyOf(settings);
     }
 
-    /// @param text null for the environment alone
-    /// @throws IllegalArgumentException for a text that is neither form; it is not repeated, for
-    ///   there may be a password in it
+    /// Parses a connection string.
+    ///
+    /// @param text null to use only the environment
+    /// @throws IllegalArgumentException if the text is invalid; the message does not quote it,
+    ///   because it may contain a password
     static Dsn parse(@Nullable String text, Map<String, String> environment) {
         Map<String, String> settings = new LinkedHashMap<>();
         for (String name : List.of("host", "port", "user", "password", "sslmode")) {
@@ -77,9 +79,9 @@ record Dsn(Map<String, String> settings) {
         while (end < text.length()) {
             if (!pair.find(end) || pair.start() != end) {
                 throw new IllegalArgumentException(
-                        "--dsn: not understood at character "
+                        "--dsn: syntax error at character "
                                 + (end + 1)
-                                + "; expected for example: host=10.0.0.1 port=5432 user=postgres");
+                                + "; example: host=10.0.0.1 port=5432 user=postgres");
             }
             String value = pair.group(2) != null ? pair.group(2) : pair.group(3);
             settings.put(pair.group(1), value.replaceAll("\\\\(.)", "$1"));
@@ -119,9 +121,9 @@ record Dsn(Map<String, String> settings) {
             return settings;
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(
-                    "--dsn: not a URL from character "
+                    "--dsn: invalid URL at character "
                             + (e.getIndex() + 1)
-                            + " on; expected for example: postgresql://postgres@10.0.0.1:5432/postgres");
+                            + "; example: postgresql://postgres@10.0.0.1:5432/postgres");
         }
     }
 
@@ -129,7 +131,8 @@ record Dsn(Map<String, String> settings) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--dsn: a % is not followed by two digits", e);
+            throw new IllegalArgumentException(
+                    "--dsn: % must be followed by two hexadecimal digits", e);
         }
     }
 
@@ -147,7 +150,7 @@ record Dsn(Map<String, String> settings) {
         return settings.getOrDefault(name, "");
     }
 
-    /// The directory of the server's socket; null when it is asked over the network.
+    /// Returns the socket directory, or null for a TCP connection.
     private @Nullable String socketDirectory() {
         String host = text("host");
         if (!host.isEmpty()) {
@@ -187,14 +190,14 @@ record Dsn(Map<String, String> settings) {
             properties.setProperty("sslmode", "disable");
         }
         for (String limit : List.of("connectTimeout", "loginTimeout", "socketTimeout")) {
-            properties.setProperty(limit, ANSWER_SECONDS);
+            properties.setProperty(limit, TIMEOUT_SECONDS);
         }
         properties.setProperty("ApplicationName", "tamada");
         PemSocketFactory.useFor(properties);
         return properties;
     }
 
-    /// Where it is, for messages.
+    /// Returns the address and the user, for messages.
     @Override
     public String toString() {
         String directory = socketDirectory();

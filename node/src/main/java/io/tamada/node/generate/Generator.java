@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes configurations for a member on this machine. What the environment gives wins, as it does
-/// when a member starts.
+/// Generates configurations for a member on this host. Environment variables take precedence, as
+/// they do at startup.
 ///
-/// @param given the settings in the environment
-/// @param environment for libpq's own variables
+/// @param given the settings from environment variables
+/// @param environment the process environment, for the libpq variables
 public record Generator(
         ConfigDocument given, Map<String, String> environment, DcsProviders providers) {
 
-    /// A template to be filled in.
+    /// Returns a sample configuration with placeholders.
     public ConfigDocument sample() {
         OwnAddress own = OwnAddress.find();
         String address = own.ip() + ":5432";
@@ -57,12 +57,12 @@ public record Generator(
         return map("username", name, "password", UNFILLED);
     }
 
-    /// The configuration under which a running server can be taken over as it is.
+    /// Returns a configuration that takes over a running server unchanged.
     ///
-    /// @param dsn null for libpq's variables alone
-    /// @param password asked only when the server wants one that was not given
-    /// @throws IllegalArgumentException for a DSN that can't be read
-    /// @throws SQLException when the server doesn't tell; its message holds no password
+    /// @param dsn null to use only the libpq variables
+    /// @param password called only if the server requires a password and none was given
+    /// @throws IllegalArgumentException if the DSN is invalid
+    /// @throws SQLException if the server cannot be queried; the message contains no password
     public ConfigDocument of(@Nullable String dsn, Supplier<@Nullable String> password)
             throws SQLException {
         Dsn asked = Dsn.parse(dsn, environment);
@@ -84,11 +84,11 @@ public record Generator(
     }
 
     private static boolean wantsPassword(SQLException e) {
-        // Invalid authorization, and the driver's own refusal to connect without one.
+        // Invalid authorization, or the driver's refusal to connect without a password.
         return String.valueOf(e.getSQLState()).startsWith("28") || "08004".equals(e.getSQLState());
     }
 
-    /// The defaults for a current PostgreSQL version, with numbers as numbers.
+    /// Returns the defaults for a current PostgreSQL version, with numeric values as numbers.
     private static Map<String, @Nullable Object> sharedDefaults() {
         Map<String, @Nullable Object> defaults = new LinkedHashMap<>();
         for (SharedParameter shared : SharedParameter.values()) {

@@ -6,10 +6,10 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/// This machine's name and the address that others probably reach it by.
+/// The name of this host, and the address at which other hosts can probably reach it.
 record OwnAddress(String host, String ip) {
 
-    /// The first address of the machine's name, IPv4 preferred.
+    /// Resolves the host name to its first address, preferring IPv4.
     static OwnAddress find() {
         try {
             String host = InetAddress.getLocalHost().getHostName();

@@ -16,23 +16,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a server says of itself.
+/// The settings and roles of a running server.
 ///
-/// @param version as `server_version_num` counts it
-/// @param parameters those that somebody set, and those that all members have to agree on
-/// @param replicationUsers that may log in and replicate and are no superusers
-/// @param programs directory of the server's programs; null when it can't be told
+/// @param version the value of `server_version_num`
+/// @param parameters the explicitly set parameters, and those that must match on all members
+/// @param replicationUsers the roles with LOGIN and REPLICATION that are not superusers
+/// @param programs the directory of the server executables; null if unknown
 record RunningServer(
         int version,
         Map<String, String> parameters,
         List<String> replicationUsers,
         @Nullable Path programs) {
 
-    /// Parameters whose values all members have to agree on, set or not.
-    static final List<String> AGREED =
+    /// The parameters that must match on all members. They are read even if they are not set.
+    static final List<String> SHARED =
             Stream.of(SharedParameter.values()).map(SharedParameter::parameter).toList();
 
-    private static final List<String> PLACES =
+    private static final List<String> DEDICATED =
             List.of(
                     "data_checksums",
                     "listen_addresses",
@@ -48,16 +48,18 @@ record RunningServer(
         replicationUsers = List.copyOf(replicationUsers);
     }
 
-    /// Asks a server.
+    /// Queries a server.
     ///
-    /// @throws SQLException when it doesn't answer, or not all that is asked
+    /// @throws SQLException if the connection or a query fails
     static RunningServer ask(Dsn dsn) throws SQLException {
         try (Connection connection =
                         DriverManager.getConnection(dsn.driverUrl(), dsn.driverProperties());
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 throw new SQLException(
-                        "user '" + dsn.get("user") + "' is no superuser; give one that is");
+                        "user '"
+                                + dsn.get("user")
+                                + "' is not a superuser; connect as a superuser");
             }
             Map<String, String> parameters = parameters(statement);
             List<String> users =
@@ -72,8 +74,8 @@ record RunningServer(
     }
 
     private static Map<String, String> parameters(Statement statement) throws SQLException {
-        List<String> always = new ArrayList<>(AGREED);
-        always.addAll(PLACES);
+        List<String> always = new ArrayList<>(SHARED);
+        always.addAll(DEDICATED);
         String query =
                 """
                 SELECT name, current_setting(name)
@@ -107,7 +109,7 @@ record RunningServer(
         return values;
     }
 
-    /// The directory of the program that is the postmaster; it runs on this machine.
+    /// Returns the directory of the postmaster executable, which must be running on this host.
     private static @Nullable Path programs(@Nullable String dataDirectory) {
         try {
             Path file = Path.of(dataDirectory == null ? "" : dataDirectory, "postmaster.pid");

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Distributes what a server is set to over the places of a configuration.
+/// Maps the settings of a running server to the sections of a configuration.
 ///
-/// @param dsn how it was asked
+/// @param dsn the connection string that was used
 record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
 
-    /// Belong to one machine, not to the cluster.
+    /// Parameters that are specific to one host.
     private static final Set<String> LOCAL =
             Set.of(
                     "archive_command",
@@ -28,8 +28,8 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
                     "recovery_end_command",
                     "ssl_passphrase_command");
 
-    /// Have settings of their own.
-    private static final Set<String> PLACES =
+    /// Parameters that have dedicated settings.
+    private static final Set<String> DEDICATED =
             Set.of(
                     "data_checksums",
                     "listen_addresses",
@@ -49,9 +49,9 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
         Map<String, @Nullable Object> local = new TreeMap<>();
         server.parameters()
                 .forEach((name, value) -> {
-                    // No WAL kept for members is the server's standard and not the cluster's.
+                    // Retaining no WAL is PostgreSQL's default, but not the cluster's.
                     boolean nothingKept = name.startsWith("wal_keep_") && value.equals("0");
-                    if (!PLACES.contains(name) && !nothingKept) {
+                    if (!DEDICATED.contains(name) && !nothingKept) {
                         (LOCAL.contains(name) ? local : shared).put(name, value);
                     }
                 });
@@ -116,7 +116,7 @@ record ServerConfiguration(RunningServer server, Dsn dsn, OwnAddress own) {
                         UNFILLED));
     }
 
-    /// Without comments; none when this user may not read them.
+    /// Returns the lines without comments; empty if the file is not readable.
     private static List<String> lines(Path file) {
         try {
             return Files.readAllLines(file).stream()

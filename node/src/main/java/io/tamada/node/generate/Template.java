@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The parts that every generated configuration has.
+/// The sections that all generated configurations have in common.
 final class Template {
 
-    /// Stands where somebody has to fill in something; validation doesn't let it pass.
+    /// The placeholder for a value that the user must fill in. It fails validation.
     static final String UNFILLED = "#FIXME";
 
     private Template() {}
@@ -76,7 +76,7 @@ final class Template {
                 map("use_pg_rewind", rewind, "use_slots", true, "parameters", parameters));
     }
 
-    /// Adds an empty section of a store, where the environment chose none.
+    /// Adds a placeholder DCS section, unless the environment configures a DCS.
     static ConfigDocument withStore(ConfigDocument document, DcsProviders providers) {
         List<String> sections = providers.sections();
         if (sections.stream().anyMatch(each -> document.at(each) != null)) {

@@ -19,19 +19,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The journal in a file, one JSON object per line, written on a thread of its own: a slow disk
-/// never holds up a decision. While the disk is full, or the file can't be written for another
-/// reason, entries are dropped; that is told once in the log, and how many when it works again.
+/// Writes the journal to a file, one JSON object per line. A separate thread writes, so a slow disk
+/// never delays a decision. Entries are dropped while the file cannot be written, for example on a
+/// full disk. The failure is logged once, and the number of dropped entries is logged on recovery.
 ///
-/// A file outlives the agent: what an earlier run wrote is read at the start, and gone on with.
+/// At startup, the entries of earlier runs are read and the file is continued.
 public final class JournalFile implements JournalSink, AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(JournalFile.class.getName());
     private static final int QUEUE = 1000;
-    private static final Duration CLOSING_MAX = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// What is to be written. An empty one says only that the journal is being closed: a writer
-    /// that looked for that now and then would cost an idle agent more than its decisions do.
+    /// The entries to write. An empty value signals that the journal is closing: polling for that
+    /// would cost an idle agent more CPU than its decisions do.
     private final BlockingQueue<Optional<RecordedDecision>> queue = new ArrayBlockingQueue<>(QUEUE);
 
     private final AtomicLong dropped = new AtomicLong();
@@ -51,15 +51,15 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         this.writer = Thread.ofPlatform().daemon().name("journal-writer").unstarted(this::writeAll);
     }
 
-    /// Starts writing to the file; makes it when the first entry comes. Never fails: what is wrong
-    /// with the file is told in the log.
+    /// Starts the writer. The file is created with the first entry. Never fails: file errors are
+    /// logged.
     public static JournalFile start(Path path, JournalSettings settings, Redactor redactor) {
         JournalFile journal = new JournalFile(path, settings, redactor);
         journal.writer.start();
         return journal;
     }
 
-    /// What is secret from now on.
+    /// Replaces the secrets to redact.
     public void redact(Redactor value) {
         redactor = value;
     }
@@ -71,8 +71,8 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         }
     }
 
-    /// What earlier runs wrote: of the current file, and of the one before where that holds too
-    /// little.
+    /// Returns entries of earlier runs from the current file and, if it has too few, from the
+    /// previous file.
     @Override
     public List<JournalEntry> earlier(int most) {
         List<JournalEntry> result = new ArrayList<>(JournalLines.newest(path, most));
@@ -83,14 +83,14 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         return List.copyOf(result);
     }
 
-    // ---- the writer's thread
+    // ---- writer thread
 
     private void writeAll() {
         while (!closed || !queue.isEmpty()) {
             try {
                 queue.take().ifPresent(this::write);
             } catch (InterruptedException e) {
-                // Closing: what waits is still written.
+                // Closing: queued entries are still written.
                 closed = true;
             }
         }
@@ -105,24 +105,24 @@ public final class JournalFile implements JournalSink, AutoCloseable {
             recovered();
         } catch (IOException e) {
             dropped.incrementAndGet();
-            startAnew();
+            closeForReopen();
             if (!failing) {
                 failing = true;
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "The journal can''t be written to {0}: {1}",
+                        "Failed to write the journal to {0}: {1}",
                         path,
                         e.toString());
             }
         } catch (RuntimeException e) {
-            // An entry that can't be written must not end the journal.
+            // One bad entry must not stop the journal.
             dropped.incrementAndGet();
-            LOG.log(System.Logger.Level.WARNING, "A journal entry can't be written", e);
+            LOG.log(System.Logger.Level.WARNING, "Failed to write a journal entry", e);
         }
     }
 
-    /// The next entry opens the file again, and ends a line that was cut off.
-    private void startAnew() {
+    /// Closes the file. The next entry reopens it and terminates a truncated line.
+    private void closeForReopen() {
         if (file != null) {
             file.close();
             file = null;
@@ -136,7 +136,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
                     new RotatingFile(
                             path, settings.fileSizeBytes(), settings.fileNum(), settings.mode());
             file = open;
-            if (JournalLines.endsTorn(path)) {
+            if (JournalLines.endsTruncated(path)) {
                 open.append("\n");
             }
         }
@@ -181,14 +181,14 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         };
     }
 
-    /// Writes what waits, for at most two seconds.
+    /// Writes the queued entries, for at most two seconds.
     @Override
     public void close() {
         closed = true;
-        // Where there is no room for it, the writer is not waiting.
+        // If the queue is full, the writer is not blocked and needs no signal.
         boolean _ = queue.offer(Optional.empty());
         try {
-            if (!writer.join(CLOSING_MAX)) {
+            if (!writer.join(CLOSE_TIMEOUT)) {
                 writer.interrupt();
             }
         } catch (InterruptedException e) {

@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what [JournalFile] wrote. A line that was cut off, as by a crash, is passed over.
+/// Reads the files of [JournalFile]. A truncated line, for example after a crash, is skipped.
 final class JournalLines {
 
-    /// No more than this is read of a file, so that a start doesn't take long.
+    /// Limits how much of a file is read, to keep startup fast.
     private static final int BYTES_MAX = 4_000_000;
 
     private JournalLines() {}
 
-    /// The newest entries, oldest first; none where there is no file.
+    /// Returns the newest entries, oldest first; empty if the file does not exist.
     static List<JournalEntry> newest(Path file, int most) {
         List<String> lines;
         try {
@@ -53,8 +53,8 @@ final class JournalLines {
         }
     }
 
-    /// The last line has no end: whoever wrote it was stopped in the middle.
-    static boolean endsTorn(Path file) throws IOException {
+    /// Whether the last line has no newline, which means that its writer was interrupted.
+    static boolean endsTruncated(Path file) throws IOException {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             if (in.length() == 0) {
                 return false;

@@ -5,20 +5,20 @@ import io.tamada.ha.model.Values;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The section `journal`, understood.
+/// The parsed `journal` section.
 ///
-/// @param file where decisions are written; null for nowhere
-/// @param mode permissions of the file; -1 for those that the process gives
-/// @param fileNum how many rotated files are kept
-/// @param observations write also what each decision was made from
+/// @param file the journal file, or null for none
+/// @param mode the file permissions; -1 to use the umask
+/// @param fileNum the number of rotated files to keep
+/// @param observations whether to also write the input of each decision
 public record JournalSettings(
         @Nullable Path file, int mode, int fileNum, long fileSizeBytes, boolean observations) {
 
-    /// Reads the sections; what can't be understood counts as not given, for validation has told of
-    /// it.
+    /// Parses the settings. Invalid values are treated as unset, because validation has already
+    /// reported them.
     ///
-    /// @param document the agent's whole configuration
-    /// @param member this member's name, after which the file is named
+    /// @param document the whole configuration of the agent
+    /// @param member the member name, which is used in the file name
     public static JournalSettings of(ConfigDocument document, String member) {
         ConfigDocument journal = document.section("journal");
         String directory = text(journal);
@@ -40,8 +40,8 @@ public record JournalSettings(
         return section.at("dir") instanceof String directory ? directory : "";
     }
 
-    private static long number(ConfigDocument from, String key, long standard, long min, long max) {
-        long value = Values.integer(from.at(key)).orElse(standard);
-        return value < min || value > max ? standard : value;
+    private static long number(ConfigDocument from, String key, long fallback, long min, long max) {
+        long value = Values.integer(from.at(key)).orElse(fallback);
+        return value < min || value > max ? fallback : value;
     }
 }

@@ -1,9 +1,10 @@
 package io.tamada.node.log;
 
-/// Where lines go. Used by one thread.
+/// A destination for log lines. Used by a single thread.
 public interface LogSink extends AutoCloseable {
 
-    /// Writes a line; what can't be written is lost, for a log must not stop its program.
+    /// Writes a line. A line that cannot be written is lost, because logging must not stop the
+    /// agent.
     void write(String line);
 
     void flush();

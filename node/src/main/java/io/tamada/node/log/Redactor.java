@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Keeps secrets out of text that is written somewhere.
+/// Removes secrets from output.
 ///
-/// Known secrets are replaced wherever they stand, unless they are so short that they would be
-/// found in ordinary words; passwords in connection strings are replaced whatever they are.
+/// Known secrets are replaced wherever they occur, unless they are short enough to match ordinary
+/// words. Passwords in connection strings are always replaced.
 public final class Redactor {
 
     static final String MASK = "******";
@@ -28,7 +28,7 @@ public final class Redactor {
                         .toList();
     }
 
-    /// The text without secrets.
+    /// Returns the text with all secrets masked.
     public String redacted(String text) {
         String result = text;
         for (String secret : secrets) {

@@ -12,8 +12,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Lines to a file that starts anew when it has grown to a size: `NAME` becomes `NAME.1`, that one
-/// `NAME.2`, and so on; what is beyond the number to keep is deleted.
+/// A file that is rotated at a size limit: `NAME` becomes `NAME.1`, `NAME.1` becomes `NAME.2`, and
+/// so on. Files beyond the number to keep are deleted.
 public final class RotatingFile implements LogSink {
 
     private final Path file;
@@ -23,9 +23,11 @@ public final class RotatingFile implements LogSink {
     private @Nullable OutputStream out;
     private long bytes;
 
-    /// @param bytesMax 0 for a file that is never rotated
-    /// @param mode permissions as in `chmod`; -1 for those that the process gives
-    /// @throws IOException when the file can't be written
+    /// Opens the file for appending.
+    ///
+    /// @param bytesMax 0 to disable rotation
+    /// @param mode the permissions as in `chmod`; -1 to use the umask
+    /// @throws IOException if the file cannot be written
     public RotatingFile(Path file, long bytesMax, int keep, int mode) throws IOException {
         this.file = file;
         this.bytesMax = bytesMax;
@@ -48,8 +50,7 @@ public final class RotatingFile implements LogSink {
         Set<PosixFilePermission> result = EnumSet.noneOf(PosixFilePermission.class);
         PosixFilePermission[] all = PosixFilePermission.values();
         for (int i = 0; i < all.length; i++) {
-            // The constants go from the owner's read right down to the others' execute right, as
-            // the bits do.
+            // The constants are in the order of the mode bits, from OWNER_READ to OTHERS_EXECUTE.
             if ((mode & (1 << (all.length - 1 - i))) != 0) {
                 result.add(all[i]);
             }
@@ -62,14 +63,14 @@ public final class RotatingFile implements LogSink {
         try {
             append(line);
         } catch (IOException e) {
-            // A full disk must not stop the agent; the line goes where somebody may still see it.
+            // A full disk must not stop the agent, so fall back to stderr.
             System.err.print(line);
         }
     }
 
     /// Writes a line.
     ///
-    /// @throws IOException when it may not have been written
+    /// @throws IOException if the line may not have been written
     void append(String line) throws IOException {
         byte[] text = line.getBytes(StandardCharsets.UTF_8);
         if (bytesMax > 0 && bytes > 0 && bytes + text.length > bytesMax) {
@@ -86,11 +87,11 @@ public final class RotatingFile implements LogSink {
 
     private void rotate() throws IOException {
         if (keep == 0) {
-            // As in Python: with nothing to keep, the file just grows.
+            // As in Python, the file is not rotated when no backups are kept.
             return;
         }
         close();
-        // Only the files before the first free number move, however many may be kept.
+        // Only the files before the first unused number are renamed, whatever the limit.
         int free = 1;
         while (free < keep && Files.exists(numbered(free))) {
             free++;
@@ -121,7 +122,7 @@ public final class RotatingFile implements LogSink {
             try {
                 open.close();
             } catch (IOException e) {
-                System.err.println("log file: " + e.getMessage());
+                System.err.println("Failed to close the log file: " + e.getMessage());
             }
         }
     }

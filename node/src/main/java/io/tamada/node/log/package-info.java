@@ -1,4 +1,4 @@
-/// The journal file, log file rotation, and the removal of secrets from text.
+/// The journal file, log file rotation, and redaction of secrets.
 @NullMarked
 package io.tamada.node.log;
 

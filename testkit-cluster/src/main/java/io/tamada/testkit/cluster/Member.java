@@ -26,11 +26,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One member of a test's cluster: a PostgreSQL server and the agent that keeps it.
+/// A member of a test cluster: a PostgreSQL server and the agent that manages it.
 public final class Member {
 
     private static final String SCOPE = "test";
-    private static final Duration TO_KILL = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration TTL = Duration.ofSeconds(5);
 
     private final MemberName name;
@@ -43,7 +43,7 @@ public final class Member {
 
     Member(
             MemberName name,
-            Path folder,
+            Path directory,
             Path programs,
             InMemoryStore store,
             TimeSource time,
@@ -51,7 +51,7 @@ public final class Member {
         this.name = name;
         this.time = time;
         dcs = new MemoryDcs(store, time);
-        Map<String, Object> settings = settings(folder, programs);
+        Map<String, Object> settings = settings(directory, programs);
         postgres =
                 PostgresSettings.of(SCOPE, name, ConfigDocument.of(settings), ConfigDocument.EMPTY);
         String rest = "127.0.0.1:" + FreePorts.next();
@@ -77,7 +77,7 @@ public final class Member {
                                 List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
     }
 
-    private Map<String, Object> settings(Path folder, Path programs) {
+    private Map<String, Object> settings(Path directory, Path programs) {
         Map<String, Object> replication =
                 Map.of("username", "replicator", "password", PostgresCluster.PASSWORD);
         return Map.of(
@@ -86,14 +86,14 @@ public final class Member {
                 "connect_address",
                 "127.0.0.1:" + port,
                 "data_dir",
-                folder.resolve("data").toString(),
+                directory.resolve("data").toString(),
                 "bin_dir",
                 programs.toString(),
                 "pgpass",
-                folder.resolve("pgpass").toString(),
-                // Data of a test needs no disk.
+                directory.resolve("pgpass").toString(),
+                // Test data does not need to be durable.
                 "parameters",
-                Map.of("unix_socket_directories", folder.toString(), "fsync", "off"),
+                Map.of("unix_socket_directories", directory.toString(), "fsync", "off"),
                 "authentication",
                 Map.of(
                         "superuser",
@@ -106,10 +106,10 @@ public final class Member {
                         replication));
     }
 
-    /// Starts a member that isn't running: a new one, or one that was killed. Returns at once.
+    /// Starts a new or killed member. Does not wait for PostgreSQL.
     public synchronized void start() {
         if (node != null) {
-            throw new IllegalStateException(name + " is running already");
+            throw new IllegalStateException(name + " is already running");
         }
         try {
             node = TamadaNode.fromConfig(configuration).providers(DcsProviders.of(dcs)).start();
@@ -121,7 +121,7 @@ public final class Member {
         }
     }
 
-    /// Ends agent and server at once, as when the machine loses its power. Their data stays.
+    /// Kills the agent and the server immediately, as a power failure would. The data is kept.
     public synchronized void kill() {
         TamadaNode running = node;
         if (running == null) {
@@ -130,14 +130,14 @@ public final class Member {
         node = null;
         running.detach();
         try (PostgresManager killer = new PostgresManager(postgres, time)) {
-            if (!killer.fence(Deadline.after(time, TO_KILL))) {
-                throw new IllegalStateException("the server of " + name + " can't be ended");
+            if (!killer.fence(Deadline.after(time, KILL_TIMEOUT))) {
+                throw new IllegalStateException("failed to kill the PostgreSQL server of " + name);
             }
         }
     }
 
-    /// Asks this member to leave its role to another, if it leads and isn't asked already: a wish
-    /// is dropped while nobody else is fit.
+    /// Requests a switchover if this member is the leader and no request is pending. The caller
+    /// must retry, because a request is dropped while there is no healthy candidate.
     synchronized void handOver() {
         if (!isPrimary()) {
             return;
@@ -160,16 +160,17 @@ public final class Member {
         }
     }
 
+    /// Returns the member name.
     public String name() {
         return name.value();
     }
 
-    /// Where its PostgreSQL listens on the loopback interface.
+    /// Returns the PostgreSQL port on the loopback interface.
     public int port() {
         return port;
     }
 
-    /// Whether it accepts writes, as far as its agent knows.
+    /// Whether this member accepts writes, according to its agent.
     public boolean isPrimary() {
         HaStatus status = status();
         return status != null
@@ -177,14 +178,14 @@ public final class Member {
                 && status.isLeaderAt(time.nanos());
     }
 
-    /// Whether the cluster knows of a standby that holds every acknowledged commit.
+    /// Whether the DCS lists a synchronous standby.
     boolean hasSynchronousStandby() {
         HaStatus status = status();
         ClusterView cluster = status == null ? null : status.view();
         return cluster != null && !cluster.sync().value().standbys().isEmpty();
     }
 
-    /// Whether it follows the primary.
+    /// Whether this member is a streaming standby.
     public boolean isStreaming() {
         HaStatus status = status();
         return status != null

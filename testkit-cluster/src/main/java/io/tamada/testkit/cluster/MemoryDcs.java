@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// The DCS of a test cluster, in memory.
+/// The in-memory DCS of a test cluster.
 record MemoryDcs(InMemoryStore store, TimeSource time) implements DcsProvider {
 
     static final String SECTION = "memory";

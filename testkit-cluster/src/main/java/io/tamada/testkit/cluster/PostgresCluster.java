@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// A PostgreSQL cluster that fails over, for tests of an application: real servers on ports of the
-/// loopback interface, kept by real agents in the test's own JVM, with the store in memory.
+/// A PostgreSQL cluster with automatic failover, for application tests. Real servers listen on the
+/// loopback interface, and real agents manage them from the test JVM with an in-memory DCS.
 ///
 /// ```java
 /// @RegisterExtension
@@ -37,32 +37,32 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// }
 /// ```
 ///
-/// A static field makes one cluster for all tests of a class. Needs PostgreSQL's programs, on the
-/// `PATH` or where Debian keeps them, and a user who isn't root.
+/// With a static field, all tests of a class share one cluster. The PostgreSQL executables must be
+/// on the `PATH` or in Debian's location, and the tests must not run as root.
 public final class PostgresCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
 
-    /// The superuser of all databases.
+    /// The name of the superuser.
     public static final String USER = "postgres";
 
-    /// That user's password.
+    /// The password of the superuser.
     public static final String PASSWORD = "of-the-tests";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final int size;
     private final String synchronousMode;
     private List<Member> members = List.of();
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     private PostgresCluster(int size, String synchronousMode) {
         this.size = size;
         this.synchronousMode = synchronousMode;
     }
 
-    /// A cluster with asynchronous replication, as a new one has: a failover may lose the last
+    /// Returns a cluster with asynchronous replication, the default. A failover can lose the last
     /// commits.
     ///
-    /// @param size from 1 to 9
+    /// @param size the number of members, from 1 to 9
     public static PostgresCluster ofMembers(int size) {
         if (size < 1 || size > 9) {
             throw new IllegalArgumentException("size is " + size + "; expected 1 to 9");
@@ -70,7 +70,8 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return new PostgresCluster(size, "off");
     }
 
-    /// The same with synchronous replication to any one standby: no acknowledged commit is lost.
+    /// Returns a cluster of the same size with quorum-based synchronous replication to one standby.
+    /// A failover loses no acknowledged commit.
     public PostgresCluster synchronous() {
         return new PostgresCluster(size, "quorum");
     }
@@ -85,26 +86,26 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         close();
     }
 
-    /// Makes the cluster and waits until one member accepts writes and all others stream. An
-    /// extension is started by JUnit.
+    /// Creates the cluster, and waits until one member accepts writes and all others are streaming.
+    /// JUnit calls this method for a registered extension.
     ///
-    /// @throws AssertionError when that takes longer than a minute and a half
+    /// @throws AssertionError if that takes longer than 90 seconds
     public void start() {
         if (!members.isEmpty()) {
-            throw new IllegalStateException("the cluster is started already");
+            throw new IllegalStateException("the cluster is already started");
         }
         try {
-            Path place = Files.createTempDirectory("tamada");
-            folder = place;
+            Path root = Files.createTempDirectory("tamada");
+            directory = root;
             SystemTime time = new SystemTime();
             InMemoryStore store = new InMemoryStore(time);
-            Path programs = PostgresPrograms.folder();
+            Path programs = PostgresPrograms.directory();
             members =
                     IntStream.rangeClosed(1, size)
                             .mapToObj(i ->
                                     new Member(
                                             MemberName.of("pg" + i),
-                                            place.resolve("pg" + i),
+                                            root.resolve("pg" + i),
                                             programs,
                                             store,
                                             time,
@@ -123,7 +124,7 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         }
     }
 
-    /// What is lost is noticed soon, so that tests are short.
+    /// Uses short timeouts, so that failures are detected quickly and tests stay short.
     private ConfigDocument dynamic() {
         return ConfigDocument.of(
                 Map.of(
@@ -143,23 +144,23 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
                                 Map.of("max_connections", 50, "shared_buffers", "16MB"))));
     }
 
-    /// All members, whatever their state.
+    /// Returns all members, regardless of their state.
     public List<Member> members() {
         return members;
     }
 
-    /// The member that accepts writes; waits until there is one.
+    /// Returns the member that accepts writes, waiting until there is one.
     public Member primary() {
         return Eventually.value(
-                "a member accepts writes", PATIENCE, () -> currentPrimary().orElse(null));
+                "a member accepts writes", TIMEOUT, () -> currentPrimary().orElse(null));
     }
 
     private Optional<Member> currentPrimary() {
         return members.stream().filter(Member::isPrimary).findFirst();
     }
 
-    /// A URL for PostgreSQL's JDBC driver that names all members and reaches the primary, with user
-    /// and password. It stays the same when the primary's role moves.
+    /// Returns a multi-host JDBC URL that connects to the primary, including the user and the
+    /// password. It stays valid after a failover or switchover.
     public String jdbcUrl() {
         return members.stream()
                 .map(member -> "127.0.0.1:" + member.port())
@@ -174,26 +175,26 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
                                         + "&targetServerType=primary&hostRecheckSeconds=1&connectTimeout=10"));
     }
 
-    /// Moves the primary's role as an operator would, and waits until it has moved.
+    /// Performs a switchover and waits until it has completed.
     ///
     /// @return the new primary
     public Member switchover() {
         Member before = primary();
         return Eventually.value(
-                "another member than " + before + " accepts writes",
-                PATIENCE,
+                "a member other than " + before + " accepts writes",
+                TIMEOUT,
                 () -> {
                     before.handOver();
                     return currentPrimary().filter(now -> now != before).orElse(null);
                 });
     }
 
-    /// Waits until one member accepts writes and all others stream from it; with synchronous
-    /// replication also until one of them may take over without losing a commit.
+    /// Waits until one member accepts writes and all others are streaming. With synchronous
+    /// replication, also waits until there is a synchronous standby.
     public void awaitWhole() {
         Eventually.await(
                 "one member accepts writes and all others stream",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         currentPrimary().filter(this::maySafelyBeLost).isPresent()
                                 && members.stream()
@@ -205,17 +206,17 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return synchronousMode.equals("off") || size == 1 || primary.hasSynchronousStandby();
     }
 
-    /// Ends all agents and servers and deletes their data.
+    /// Kills all agents and servers, and deletes their data.
     @Override
     public void close() {
         members.forEach(Member::kill);
         members = List.of();
-        Path place = folder;
-        folder = null;
-        if (place == null) {
+        Path root = directory;
+        directory = null;
+        if (root == null) {
             return;
         }
-        try (Stream<Path> files = Files.walk(place)) {
+        try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
             }

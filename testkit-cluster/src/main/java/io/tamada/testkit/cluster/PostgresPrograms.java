@@ -9,33 +9,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Where PostgreSQL's programs are on this machine.
+/// Locates the PostgreSQL executables on this host.
 final class PostgresPrograms {
 
     private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
     private PostgresPrograms() {}
 
-    /// The folder with `initdb`: the first on the `PATH`, or Debian's newest.
+    /// Returns the directory of `initdb`: the first on the `PATH`, else Debian's newest version.
     ///
-    /// @throws IllegalStateException when there is none
-    static Path folder() throws IOException {
-        List<Path> places = new ArrayList<>();
-        for (String place :
+    /// @throws IllegalStateException if there is none
+    static Path directory() throws IOException {
+        List<Path> candidates = new ArrayList<>();
+        for (String candidate :
                 System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
-            places.add(Path.of(place));
+            candidates.add(Path.of(candidate));
         }
         if (Files.isDirectory(DEBIAN)) {
             try (Stream<Path> versions = Files.list(DEBIAN)) {
                 versions.sorted(Comparator.comparingInt(PostgresPrograms::version).reversed())
                         .map(version -> version.resolve("bin"))
-                        .forEach(places::add);
+                        .forEach(candidates::add);
             }
         }
-        for (Path place : places) {
-            Path initdb = place.resolve("initdb");
+        for (Path candidate : candidates) {
+            Path initdb = candidate.resolve("initdb");
             if (Files.isExecutable(initdb)) {
-                // On the PATH there may be links to only some of them.
+                // The PATH may contain links to only some of the executables.
                 return initdb.toRealPath().resolveSibling("").normalize();
             }
         }
@@ -45,8 +45,8 @@ final class PostgresPrograms {
                         + "/VERSION/bin");
     }
 
-    private static int version(Path folder) {
-        String name = folder.getFileName().toString();
+    private static int version(Path directory) {
+        String name = directory.getFileName().toString();
         return name.matches("\\d{1,4}") ? Integer.parseInt(name) : 0;
     }
 }

@@ -1,4 +1,4 @@
-/// A PostgreSQL cluster that fails over, for the tests of applications: [PostgresCluster].
+/// A PostgreSQL cluster with automatic failover for application tests. See [PostgresCluster].
 @NullMarked
 package io.tamada.testkit.cluster;
 

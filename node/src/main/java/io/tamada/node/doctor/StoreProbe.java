@@ -1,0 +1,54 @@
+package io.tamada.node.doctor;
+
+import io.tamada.ha.dcs.DcsProvider;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.HaTimings;
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+
+/// The result of reading the DCS.
+///
+/// @param result the last response
+/// @param latency the slower of the two reads after the first, which also connects; zero without a
+///   response
+record StoreProbe(ReadResult result, Duration latency) {
+
+    private static final int READS = 2;
+
+    /// Reads the configured DCS as a client, without taking a lease or a vote.
+    static StoreProbe to(DiagnosticContext context, DcsProviders providers)
+            throws InterruptedException {
+        HaTimings timings = context.cluster().timings();
+        DcsProvider provider = providers.forSection(context.local().storeSection());
+        try (DistributedConfigStore store =
+                provider.open(
+                        new DcsProvider.Context(
+                                context.local().document().section(provider.section()),
+                                context.local().namespace(),
+                                context.local().scope(),
+                                null,
+                                context.local().citusGroup(),
+                                timings,
+                                context.time()))) {
+            return timedReads(store, context, timings.retryTimeout());
+        } catch (IllegalArgumentException e) {
+            return new StoreProbe(
+                    new ReadResult.Unknown(String.valueOf(e.getMessage())), Duration.ZERO);
+        }
+    }
+
+    private static StoreProbe timedReads(
+            DistributedConfigStore store, DiagnosticContext context, Duration timeout)
+            throws InterruptedException {
+        ReadResult result = store.read(Deadline.after(context.time(), timeout));
+        long longest = 0;
+        for (int i = 0; i < READS && result instanceof ReadResult.Seen; i++) {
+            long before = context.time().nanos();
+            result = store.read(Deadline.after(context.time(), timeout));
+            longest = Math.max(longest, context.time().nanos() - before);
+        }
+        return new StoreProbe(result, Duration.ofNanos(longest));
+    }
+}
