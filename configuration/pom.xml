@@ -12,7 +12,7 @@
   <artifactId>tamada-configuration</artifactId>
 
   <name>Tamada configuration</name>
-  <description>The catalogue of settings, and the one reader of YAML and environment that agent and command line share</description>
+  <description>The settings catalogue, and the YAML and environment reader shared by the agent and tamadactl</description>
 
   <properties>
     <module.name>io.tamada.configuration</module.name>

@@ -12,7 +12,7 @@
   <artifactId>tamada-rest-api</artifactId>
 
   <name>Tamada REST API</name>
-  <description>The HTTP surface: health checks, control and status, and the client that peers use</description>
+  <description>The REST API (health checks, control, status and metrics) and the HTTP client for requests between members</description>
 
   <properties>
     <module.name>io.tamada.rest</module.name>

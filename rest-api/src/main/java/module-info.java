@@ -1,5 +1,5 @@
-/// The HTTP surface of a member: health checks, control, status and metrics, and the client that
-/// members ask each other with.
+/// A member's REST API (health checks, control, status and metrics) and the HTTP client for
+/// requests between members.
 module io.tamada.rest {
     requires io.tamada.dcs;
     requires java.net.http;

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// The settings of the agent itself: global ones, log, REST API, peers, tags, watchdog, bootstrap.
+/// The agent's own settings: global, log, journal, PgBouncer, REST API, peers, tags, watchdog and
+/// bootstrap.
 final class AgentSettings {
 
     static final ValueType TEXT = new ValueType.Text();
@@ -62,37 +63,35 @@ final class AgentSettings {
 
     private static List<Setting> global() {
         return List.of(
-                local("scope", TEXT, "The cluster's name, the same on all members.")
+                local("scope", TEXT, "Cluster name. Must be the same on all members.")
                         .with(Need.REQUIRED)
                         .with(Effect.RESTART)
                         .env("SCOPE"),
                 local(
                                 "name",
                                 TEXT,
-                                "This member's name, unique in the cluster. To be a synchronous standby it"
-                                        + " needs one of at most 63 ASCII characters, without a comma.")
+                                "Member name, unique in the cluster. A member can be a synchronous standby only if its name has at most 63 ASCII characters and no comma.")
                         .with(Need.REQUIRED)
                         .with(Effect.RESTART)
                         .env("NAME"),
                 local(
                                 "namespace",
                                 OPTIONAL_TEXT,
-                                "Prefix of all keys in the store; on Kubernetes its namespace, when"
-                                        + " one is given here.")
+                                "Prefix of all DCS keys. On Kubernetes, the Kubernetes namespace, if set here.")
                         .or("/service")
                         .with(Effect.RESTART)
                         .env("NAMESPACE"),
                 local(
                                 "thread_pool_size",
                                 number(0, 100_000),
-                                "Accepted for compatibility; threads are not pooled.")
+                                "Accepted for Patroni compatibility and ignored: threads are not pooled.")
                         .or("5")
                         .with(Effect.RESTART)
                         .env("THREAD_POOL_SIZE"),
                 local(
                                 "thread_stack_size",
                                 bytes(0),
-                                "Accepted for compatibility; stacks grow as needed here.")
+                                "Accepted for Patroni compatibility and ignored: stacks grow as needed.")
                         .or("524288")
                         .with(Effect.RESTART)
                         .env("THREAD_STACK_SIZE"));
@@ -103,41 +102,41 @@ final class AgentSettings {
                 local(
                                 "log.type",
                                 choice("plain", "json"),
-                                "Lines of text, or one JSON object per line.")
+                                "Log format: plain text, or one JSON object per line.")
                         .or("plain")
                         .env("LOG_TYPE"),
                 local(
                                 "log.level",
                                 LEVEL,
-                                "The lowest level that is written; Python's numbers for the levels work, too.")
+                                "Minimum level of logged messages. Python's numeric levels are also accepted.")
                         .or("INFO")
                         .env("LOG_LEVEL"),
                 local(
                                 "log.traceback_level",
                                 LEVEL,
-                                "From which `log.level` on errors are written with their stack.")
+                                "With `DEBUG`, stack traces are logged only if `log.level` is also `DEBUG`. With any other level, they are always logged.")
                         .or("ERROR")
                         .env("LOG_TRACEBACK_LEVEL"),
                 local(
                                 "log.format",
                                 ANYTHING,
-                                "The line, with fields written as %(name)s; a list for `type: json`.")
+                                "Format of a log line, with fields written as %(name)s. A list of fields for `type: json`.")
                         .or("%(asctime)s %(levelname)s: %(message)s")
                         .env("LOG_FORMAT"),
-                local("log.dateformat", OPTIONAL_TEXT, "The time, as strftime writes it.")
+                local("log.dateformat", OPTIONAL_TEXT, "Timestamp format, in strftime syntax.")
                         .env("LOG_DATEFORMAT"),
                 local("log.static_fields", MAPPING, "Fields added to every JSON line.")
                         .env("LOG_STATIC_FIELDS"),
                 local(
                                 "log.max_queue_size",
                                 number(0, Integer.MAX_VALUE),
-                                "Lines that may wait to be written, at most 1000000, which 0 also means; more are dropped and counted.")
+                                "Maximum number of queued log records. Further records are dropped and counted. The upper limit is 1000000; 0 selects that limit.")
                         .or("1000")
                         .env("LOG_MAX_QUEUE_SIZE"),
                 local(
                                 "log.dir",
                                 OPTIONAL_FILE,
-                                "An existing directory for the file patroni.log, instead of stderr.")
+                                "Existing directory in which to write patroni.log. If unset, the log goes to stderr.")
                         .with(Effect.RESTART)
                         .env("LOG_DIR"),
                 local("log.mode", number(0, 511), "Permissions of log files, in octal.")
@@ -145,21 +144,21 @@ final class AgentSettings {
                 local(
                                 "log.file_num",
                                 number(0, Integer.MAX_VALUE),
-                                "How many rotated files are kept.")
+                                "Number of rotated log files to keep.")
                         .or("4")
                         .env("LOG_FILE_NUM"),
-                local("log.file_size", bytes(0), "Size at which the file is rotated.")
+                local("log.file_size", bytes(0), "Size at which the log file is rotated.")
                         .or("25000000")
                         .env("LOG_FILE_SIZE"),
                 local(
                                 "log.loggers",
                                 MAPPING,
-                                "Level of single loggers, by Java package or by the name of Patroni's module, such as `patroni.postgresql`.")
+                                "Log levels of individual loggers, by Java package or Patroni module name, such as `patroni.postgresql`.")
                         .env("LOG_LOGGERS"),
                 local(
                                 "log.deduplicate_heartbeat_logs",
                                 FLAG,
-                                "Leave out a heartbeat line that equals the one before.")
+                                "Omits a heartbeat log line that is identical to the previous one.")
                         .or("false")
                         .env("LOG_DEDUPLICATE_HEARTBEAT_LOGS"));
     }
@@ -169,26 +168,30 @@ final class AgentSettings {
                 local(
                                 "journal.dir",
                                 OPTIONAL_TEXT,
-                                "An existing directory for the file NAME.journal of decisions, one JSON"
-                                        + " object per line; standard: log.dir, without it none is"
-                                        + " written.")
+                                "Existing directory for the decision journal NAME.journal (one JSON object per line). Default: `log.dir`. If neither is set, no file is written.")
                         .with(Effect.RESTART)
                         .env("JOURNAL_DIR"),
                 local("journal.mode", number(0, 511), "Permissions of journal files, in octal.")
                         .with(Effect.RESTART)
                         .env("JOURNAL_MODE"),
-                local("journal.file_num", number(1, 10_000), "How many rotated files are kept.")
+                local(
+                                "journal.file_num",
+                                number(1, 10_000),
+                                "Number of rotated journal files to keep.")
                         .or("4")
                         .with(Effect.RESTART)
                         .env("JOURNAL_FILE_NUM"),
-                local("journal.file_size", bytes(10_000), "Size at which the file is rotated.")
+                local(
+                                "journal.file_size",
+                                bytes(10_000),
+                                "Size at which the journal file is rotated.")
                         .or("25000000")
                         .with(Effect.RESTART)
                         .env("JOURNAL_FILE_SIZE"),
                 local(
                                 "journal.observations",
                                 FLAG,
-                                "Write also all that each decision was made from, for dev/replay.")
+                                "Also records the input of each decision, for use with dev/replay.")
                         .or("false")
                         .with(Effect.RESTART)
                         .env("JOURNAL_OBSERVATIONS"));
@@ -199,128 +202,152 @@ final class AgentSettings {
                 local(
                                 "pgbouncer.instances",
                                 LISTING,
-                                "The PgBouncer instances that this member pauses and repoints: `host:port`, or a socket directory and port.")
+                                "PgBouncer instances that this member pauses and redirects to the primary: `host:port`, or a socket directory and port.")
                         .with(Effect.RESTART),
-                local("pgbouncer.authentication.username", TEXT, "One of their `admin_users`.")
+                local(
+                                "pgbouncer.authentication.username",
+                                TEXT,
+                                "A user listed in PgBouncer's `admin_users`.")
                         .or("pgbouncer")
                         .with(Effect.RESTART),
-                local("pgbouncer.authentication.password", OPTIONAL_TEXT, "That user's password.")
+                local(
+                                "pgbouncer.authentication.password",
+                                OPTIONAL_TEXT,
+                                "Password of the PgBouncer admin user.")
                         .asSecret()
                         .with(Effect.RESTART),
                 local(
                                 "pgbouncer.include_file",
                                 TEXT,
-                                "The file that their `[databases]` section includes. The agent writes the primary's address into it.")
+                                "File included by PgBouncer's `[databases]` section. The agent writes the primary's address to it.")
                         .with(Effect.RESTART),
                 local(
                                 "pgbouncer.databases",
                                 MAPPING,
-                                "Database names, each with further options such as `dbname=app pool_size=10`. Default: `*` without options.")
+                                "Database names, each with additional options such as `dbname=app pool_size=10`. Default: `*` without options.")
                         .with(Effect.RESTART),
                 local(
                                 "pgbouncer.pause_timeout",
                                 seconds(1),
-                                "How long a switchover or restart waits for running transactions.")
+                                "Maximum time that a switchover or restart waits for running transactions.")
                         .or("10")
                         .with(Effect.RESTART),
                 local(
                                 "pgbouncer.on_pause_timeout",
                                 choice("abandon", "force"),
-                                "What happens then: the change is abandoned, or the transactions are aborted.")
+                                "Action when `pause_timeout` expires: `abandon` cancels the switchover or restart; `force` aborts the transactions.")
                         .or("abandon")
                         .with(Effect.RESTART),
                 local(
                                 "pgbouncer.resume_timeout",
                                 seconds(1),
-                                "How long after `pause_timeout` a paused instance is resumed at the latest.")
+                                "Maximum time that an instance stays paused after `pause_timeout`.")
                         .or("60")
                         .with(Effect.RESTART));
     }
 
     private static List<Setting> restApi() {
         return List.of(
-                local("restapi.listen", new ValueType.Address(true), "Where the REST API listens.")
+                local(
+                                "restapi.listen",
+                                new ValueType.Address(true),
+                                "Address and port on which the REST API listens.")
                         .with(Need.REQUIRED)
                         .env("RESTAPI_LISTEN"),
                 local(
                                 "restapi.connect_address",
                                 new ValueType.Address(false),
-                                "Where others reach the REST API; standard: listen. Without a port: 80, or 443 with certfile.")
+                                "Address at which other members and clients reach the REST API. Default: `listen`. The default port is 80, or 443 with `certfile`.")
                         .with(Need.EXPECTED)
                         .env("RESTAPI_CONNECT_ADDRESS"),
                 local(
                                 "restapi.authentication.username",
                                 TEXT,
-                                "User for requests that change something.")
+                                "Basic authentication user name for requests that change state.")
                         .env("RESTAPI_USERNAME"),
-                local("restapi.authentication.password", OPTIONAL_TEXT, "That user's password.")
+                local(
+                                "restapi.authentication.password",
+                                OPTIONAL_TEXT,
+                                "Basic authentication password.")
                         .env("RESTAPI_PASSWORD")
                         .asSecret(),
-                local("restapi.auth", TEXT, "`username:password`, an old form of authentication.")
+                local("restapi.auth", TEXT, "Legacy form of `authentication`: `username:password`.")
                         .asSecret(),
-                local("restapi.certfile", OPTIONAL_FILE, "Certificate in PEM; switches HTTPS on.")
+                local(
+                                "restapi.certfile",
+                                OPTIONAL_FILE,
+                                "Server certificate in PEM format. Enables HTTPS.")
                         .env("RESTAPI_CERTFILE"),
-                local("restapi.keyfile", OPTIONAL_FILE, "Its key in PEM; standard: in certfile.")
+                local(
+                                "restapi.keyfile",
+                                OPTIONAL_FILE,
+                                "Private key in PEM format. Default: the key in `certfile`.")
                         .env("RESTAPI_KEYFILE"),
-                local("restapi.keyfile_password", OPTIONAL_TEXT, "Password of the key.")
+                local("restapi.keyfile_password", OPTIONAL_TEXT, "Password of the private key.")
                         .env("RESTAPI_KEYFILE_PASSWORD")
                         .asSecret(),
-                local("restapi.cafile", OPTIONAL_FILE, "Authorities that sign client certificates.")
+                local(
+                                "restapi.cafile",
+                                OPTIONAL_FILE,
+                                "CA certificates used to verify client certificates.")
                         .env("RESTAPI_CAFILE"),
                 local(
                                 "restapi.ciphers",
                                 TEXT,
-                                "Permitted cipher suites as an OpenSSL cipher list, for example `HIGH:!aNULL`; Java's names work, too.")
+                                "Allowed cipher suites as an OpenSSL cipher list, for example `HIGH:!aNULL`. Java suite names are also accepted.")
                         .env("RESTAPI_CIPHERS"),
                 local(
                                 "restapi.verify_client",
                                 choice("none", "optional", "required"),
-                                "Ask for client certificates.")
+                                "Client certificate check: `optional` requires a certificate for requests that change state, `required` for all requests.")
                         .or("none")
                         .env("RESTAPI_VERIFY_CLIENT"),
                 local(
                                 "restapi.allowlist",
                                 LISTING,
-                                "Addresses and networks that may change something.")
+                                "Hosts, addresses and networks allowed to send requests that change state.")
                         .env("RESTAPI_ALLOWLIST"),
-                local("restapi.allowlist_include_members", FLAG, "Members may, too.")
+                local(
+                                "restapi.allowlist_include_members",
+                                FLAG,
+                                "Adds the addresses of the cluster members to the allowlist.")
                         .or("false")
                         .env("RESTAPI_ALLOWLIST_INCLUDE_MEMBERS"),
                 local(
                                 "restapi.authenticate_reads",
                                 FLAG,
-                                "Reads ask for the password, too; health checks answer their status without.")
+                                "Also requires authentication for reads. Unauthenticated health checks get the status code without a body.")
                         .or("false")
                         .env("RESTAPI_AUTHENTICATE_READS"),
                 local(
                                 "restapi.trusted_origins",
                                 LISTING,
-                                "Web sites whose pages may change something beside the member's own console, for example `https://tamada.example.com`.")
+                                "Browser origins allowed to change state in addition to the member's own console, for example `https://tamada.example.com`.")
                         .env("RESTAPI_TRUSTED_ORIGINS"),
-                local("restapi.http_extra_headers", MAPPING, "Headers added to every answer.")
+                local("restapi.http_extra_headers", MAPPING, "Headers added to every response.")
                         .env("RESTAPI_HTTP_EXTRA_HEADERS"),
                 local(
                                 "restapi.https_extra_headers",
                                 MAPPING,
-                                "Headers added to every answer over HTTPS.")
+                                "Headers added to every HTTPS response.")
                         .env("RESTAPI_HTTPS_EXTRA_HEADERS"),
                 local(
                                 "restapi.request_queue_size",
                                 number(0, 4096),
-                                "Connections that may wait to be accepted.")
+                                "Maximum number of connections waiting to be accepted (listen backlog).")
                         .or("1024")
                         .with(Effect.RESTART)
                         .env("RESTAPI_REQUEST_QUEUE_SIZE"),
                 local(
                                 "restapi.server_tokens",
                                 choice("minimal", "productonly", "original"),
-                                "What `Server` says.")
+                                "Level of detail in the `Server` response header.")
                         .or("original")
                         .env("RESTAPI_SERVER_TOKENS"),
                 local(
                                 "restapi.thread_pool_size",
                                 number(0, 100_000),
-                                "Accepted for compatibility; threads are not pooled.")
+                                "Accepted for Patroni compatibility and ignored: threads are not pooled.")
                         .or("5")
                         .with(Effect.RESTART)
                         .env("RESTAPI_THREAD_POOL_SIZE"));
@@ -328,59 +355,88 @@ final class AgentSettings {
 
     private static List<Setting> peers() {
         return List.of(
-                local("ctl.insecure", FLAG, "Don't verify certificates of the REST API.")
+                local(
+                                "ctl.insecure",
+                                FLAG,
+                                "Disables verification of REST API server certificates.")
                         .or("false")
                         .env("CTL_INSECURE"),
                 local(
                         "ctl.verify_peers",
                         choice("none", "chain", "full"),
-                        "What members check of each other's certificates: nothing, who signed them, or their names, too; standard: chain once ctl.certfile is given."),
+                        "How members verify each other's certificates: `none`, `chain` (the issuing CA) or `full` (the CA and the host name). Default: `chain` if `ctl.certfile` is set, otherwise `none`."),
                 local(
                                 "ctl.cacert",
                                 OPTIONAL_FILE,
-                                "Authorities that sign the REST API's certificates.")
+                                "CA certificates used to verify REST API server certificates.")
                         .env("CTL_CACERT"),
-                local("ctl.certfile", OPTIONAL_FILE, "Client certificate in PEM.")
+                local("ctl.certfile", OPTIONAL_FILE, "Client certificate in PEM format.")
                         .env("CTL_CERTFILE"),
-                local("ctl.keyfile", OPTIONAL_FILE, "Its key in PEM.").env("CTL_KEYFILE"),
-                local("ctl.keyfile_password", OPTIONAL_TEXT, "Password of the key.")
+                local(
+                                "ctl.keyfile",
+                                OPTIONAL_FILE,
+                                "Private key of the client certificate, in PEM format.")
+                        .env("CTL_KEYFILE"),
+                local("ctl.keyfile_password", OPTIONAL_TEXT, "Password of the private key.")
                         .env("CTL_KEYFILE_PASSWORD")
                         .asSecret(),
                 local(
                                 "ctl.authentication.username",
                                 TEXT,
-                                "User for requests; standard: restapi.authentication.")
+                                "Basic authentication user name for requests to members. Default: `restapi.authentication`.")
                         .env("CTL_USERNAME"),
-                local("ctl.authentication.password", OPTIONAL_TEXT, "That user's password.")
+                local(
+                                "ctl.authentication.password",
+                                OPTIONAL_TEXT,
+                                "Basic authentication password.")
                         .env("CTL_PASSWORD")
                         .asSecret(),
-                local("ctl.auth", TEXT, "`username:password`, an old form of authentication.")
+                local("ctl.auth", TEXT, "Legacy form of `authentication`: `username:password`.")
                         .asSecret());
     }
 
     private static List<Setting> tags() {
         return List.of(
-                local("tags", MAPPING, "What this member may become, and anything of your own."),
-                local("tags.nofailover", FLAG, "Never the leader.").or("false"),
+                local(
+                        "tags",
+                        MAPPING,
+                        "Tags that control the roles of this member. Custom tags are allowed."),
+                local("tags.nofailover", FLAG, "Prevents this member from becoming the leader.")
+                        .or("false"),
                 local(
                                 "tags.failover_priority",
                                 number(Integer.MIN_VALUE, Integer.MAX_VALUE),
-                                "Higher wins among equals; 0: never the leader.")
+                                "Failover priority among candidates at the same WAL position. The highest value wins; 0 prevents the member from becoming the leader.")
                         .or("1"),
-                local("tags.nosync", FLAG, "Never a synchronous standby.").or("false"),
+                local(
+                                "tags.nosync",
+                                FLAG,
+                                "Prevents this member from becoming a synchronous standby.")
+                        .or("false"),
                 local(
                                 "tags.sync_priority",
                                 number(Integer.MIN_VALUE, Integer.MAX_VALUE),
-                                "Higher is preferred as synchronous standby; 0: never.")
+                                "Priority for selection as a synchronous standby. Higher values are preferred; 0 excludes the member.")
                         .or("1"),
-                local("tags.noloadbalance", FLAG, "Not for reading clients: /replica answers 503.")
+                local(
+                                "tags.noloadbalance",
+                                FLAG,
+                                "Excludes this member from read load balancing: `/replica` returns 503.")
                         .or("false"),
-                local("tags.clonefrom", FLAG, "A preferred source of base backups.").or("false"),
+                local(
+                                "tags.clonefrom",
+                                FLAG,
+                                "Makes this member a preferred source of base backups.")
+                        .or("false"),
                 local(
                         "tags.replicatefrom",
                         OPTIONAL_TEXT,
-                        "The member to stream from instead of the leader."),
-                local("tags.nostream", FLAG, "Lives on the archive alone.").or("false"));
+                        "Member to stream from instead of the leader (cascading replication)."),
+                local(
+                                "tags.nostream",
+                                FLAG,
+                                "Disables streaming replication: the member restores WAL from the archive only.")
+                        .or("false"));
     }
 
     private static List<Setting> others() {
@@ -395,8 +451,7 @@ final class AgentSettings {
                                         "true",
                                         "required",
                                         "require"),
-                                "Whether a process outside the agent stops PostgreSQL before the lease"
-                                        + " ends; required: never the leader without it.")
+                                "Enables the lease guard, a separate process that stops PostgreSQL before the leader lease expires. With `required`, the member cannot become the leader without it.")
                         .or("on")
                         .with(Effect.RESTART)
                         .env("LEASE_GUARD"),
@@ -413,45 +468,48 @@ final class AgentSettings {
                                         "require",
                                         "on",
                                         "true"),
-                                "Whether a watchdog is used.")
+                                "Enables the watchdog. `automatic` uses it if available. With `required`, the member cannot become the leader without it.")
                         .or("automatic"),
-                local("watchdog.device", FILE, "The watchdog's device.").or("/dev/watchdog"),
+                local("watchdog.device", FILE, "Path of the watchdog device.").or("/dev/watchdog"),
                 local(
                                 "watchdog.safety_margin",
                                 number(-1, Integer.MAX_VALUE),
-                                "Seconds before the lease ends at which the watchdog fires; -1: half the ttl.")
+                                "Number of seconds before lease expiry at which the watchdog fires. -1 means half of `ttl`.")
                         .or("5"),
                 local(
                                 "watchdog.driver",
                                 choice("default", "testing"),
-                                "The kernel's device, or a file or pipe that gets in writing what it would be told.")
+                                "`default` uses the kernel device. `testing` writes the watchdog commands as text to a file or pipe.")
                         .or("default"),
                 local(
                                 "citus.group",
                                 number(0, Integer.MAX_VALUE),
-                                "The Citus group; 0 is the coordinator.")
+                                "Citus group ID. 0 is the coordinator.")
                         .with(Effect.RESTART)
                         .env("CITUS_GROUP"),
-                local("citus.database", TEXT, "The database that Citus lives in.")
+                local("citus.database", TEXT, "Database in which the Citus extension is installed.")
                         .with(Effect.RESTART)
                         .env("CITUS_DATABASE"),
                 local(
                                 "bootstrap.method",
                                 TEXT,
-                                "How a new cluster is made: initdb, or a section beside this key.")
+                                "Method used to bootstrap a new cluster: `initdb`, or the name of a custom section under `bootstrap`.")
                         .or("initdb")
                         .with(Effect.ONCE),
                 local("bootstrap.initdb", INITDB_OPTIONS, "Options for initdb.").with(Effect.ONCE),
-                local("bootstrap.pg_hba", LISTING, "Lines added to the first pg_hba.conf.")
+                local("bootstrap.pg_hba", LISTING, "Lines added to the initial pg_hba.conf.")
                         .with(Effect.ONCE),
                 local(
                                 "bootstrap.post_bootstrap",
                                 TEXT,
-                                "Command that runs after a new cluster was made.")
+                                "Command run after a new cluster is bootstrapped.")
                         .with(Effect.ONCE),
-                local("bootstrap.post_init", TEXT, "The old name of post_bootstrap.")
+                local("bootstrap.post_init", TEXT, "Legacy name of `post_bootstrap`.")
                         .with(Effect.ONCE),
-                local("bootstrap.users", ANYTHING, "No longer used; make users in post_bootstrap.")
+                local(
+                                "bootstrap.users",
+                                ANYTHING,
+                                "No longer supported. Create users in `post_bootstrap`.")
                         .with(Effect.ONCE));
     }
 }

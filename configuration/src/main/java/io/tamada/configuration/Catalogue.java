@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All settings that are known: the only list from which reading, validation, the environment's
-/// names and the documentation follow.
+/// The catalogue of all known settings. Parsing, validation, environment variable names and the
+/// reference documentation are all derived from it.
 ///
-/// The sections of the stores come from the providers that are found, not from here.
+/// The DCS sections are contributed by the installed providers.
 public final class Catalogue {
 
-    /// Where the local file holds the first dynamic configuration.
+    /// The path of the initial dynamic configuration in the local file.
     public static final List<String> FIRST_DYNAMIC = List.of("bootstrap", "dcs");
 
     private final List<Setting> settings;
@@ -27,12 +27,12 @@ public final class Catalogue {
     private final Branch localRoot = new Branch();
     private final Branch dynamicRoot = new Branch();
 
-    /// One level of keys.
+    /// A node in the tree of setting keys.
     static final class Branch {
         final Map<String, Branch> children = new LinkedHashMap<>();
         @Nullable Setting setting;
 
-        /// True when keys of the user's own belong here.
+        /// Returns true if user-defined keys are allowed here.
         boolean isOpen() {
             return setting != null
                     && (setting.type() instanceof ValueType.Mapping
@@ -40,7 +40,9 @@ public final class Catalogue {
         }
     }
 
-    /// @param stores the sections of the stores that there are, each with its settings
+    /// Creates a catalogue.
+    ///
+    /// @param stores the settings of each available DCS, by section name
     public Catalogue(Map<String, List<StoreSetting>> stores) {
         sections = Set.copyOf(stores.keySet());
         List<Setting> all = new ArrayList<>();
@@ -75,12 +77,12 @@ public final class Catalogue {
         here.setting = setting;
     }
 
-    /// Every setting, in the order of documentation.
+    /// Returns all settings in documentation order.
     public List<Setting> settings() {
         return settings;
     }
 
-    /// The sections of the stores that there are.
+    /// Returns the section names of the available DCS providers.
     Set<String> stores() {
         return sections;
     }
@@ -93,7 +95,7 @@ public final class Catalogue {
         return dynamicRoot;
     }
 
-    /// The setting that a path of the local file belongs to.
+    /// Returns the setting at a path of the local file.
     public Optional<Setting> local(List<String> path) {
         Branch here = localRoot;
         for (String key : path) {
@@ -105,33 +107,35 @@ public final class Catalogue {
         return Optional.ofNullable(here.setting);
     }
 
-    /// The section of the store to use: the first by name of those that are given; null for none.
+    /// Returns the DCS section to use: the first configured one in alphabetical order, or null if
+    /// there is none.
     @Nullable String storeOf(ConfigDocument local) {
         return sections.stream()
                 .sorted()
                 .filter(section -> {
                     Object given = local.at(section);
-                    return given instanceof Map || (given != null && !Reading.isEmpty(given));
+                    return given instanceof Map
+                            || (given != null && !InterpretedValue.isEmpty(given));
                 })
                 .findFirst()
                 .orElse(null);
     }
 
-    /// Whether a path of the local file leads into the first dynamic configuration.
+    /// Returns whether a path of the local file is inside the initial dynamic configuration.
     static boolean isDynamic(List<String> path) {
         return path.size() >= 2 && path.subList(0, 2).equals(FIRST_DYNAMIC);
     }
 
-    /// A path of the local file from the root of its layer: without `bootstrap.dcs`.
+    /// Returns a path of the local file relative to its layer, that is, without `bootstrap.dcs`.
     static List<String> inLayer(List<String> path) {
         return isDynamic(path) ? path.subList(2, path.size()) : path;
     }
 
-    /// What is to be said of a value that a setting doesn't accept.
+    /// Returns the error message for a value that the setting does not accept.
     String refusal(Setting setting, List<String> path, Object value) {
         boolean shown = !isSecret(path) && !(value instanceof Map) && !(value instanceof List);
-        return (shown ? "'" + shortened(value) + "'" : "this value")
-                + " doesn't fit; expected "
+        return (shown ? "'" + shortened(value) + "'" : "the value")
+                + " is invalid; expected "
                 + setting.type().allowed();
     }
 
@@ -140,15 +144,15 @@ public final class Catalogue {
         return text.length() <= 80 ? text : text.substring(0, 77) + "...";
     }
 
-    /// True for a path whose value must not be shown. Errs on the side of silence for names that
-    /// sound secret.
+    /// Returns true if the value at a path must not be displayed. As a precaution, any key whose
+    /// name suggests a secret is treated as one.
     public boolean isSecret(List<String> path) {
         return local(path).map(Setting::secret).orElse(false)
-                || path.stream().anyMatch(Catalogue::soundsSecret)
+                || path.stream().anyMatch(Catalogue::looksSecret)
                 || (path.size() > 1 && isSecret(path.subList(0, path.size() - 1)));
     }
 
-    static boolean soundsSecret(String key) {
+    static boolean looksSecret(String key) {
         String lower = key.toLowerCase(java.util.Locale.ROOT);
         return Stream.of("password", "passwd", "secret", "token", "auth_data", "passphrase")
                 .anyMatch(lower::contains);

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the local configuration, at start and again at each reload.
+/// Reads the local configuration at startup and on each reload.
 ///
-/// The environment is taken as it was when this was made.
+/// The environment is captured when the reader is created.
 public final class ConfigurationReader {
 
     private final DcsProviders providers;
@@ -17,14 +17,16 @@ public final class ConfigurationReader {
     private final LocalSources sources;
     private final @Nullable Path absentFile;
 
-    /// @param file a file or a directory; null for the environment alone
+    /// Creates a reader for a configuration file or directory.
+    ///
+    /// @param file a file or a directory; null to use only the environment
     public ConfigurationReader(
             @Nullable Path file, Map<String, String> environment, DcsProviders providers) {
         this(file, null, environment, providers);
     }
 
-    /// A reader of settings that a program gives: the same tree as in a file, asked for at each
-    /// read.
+    /// Creates a reader for settings supplied by the application. The supplier returns the same
+    /// tree as a configuration file and is called on each read.
     public static ConfigurationReader of(
             Supplier<Map<String, ?>> settings,
             Map<String, String> environment,
@@ -43,7 +45,7 @@ public final class ConfigurationReader {
         this.absentFile = file != null && Files.notExists(file) ? file : null;
     }
 
-    /// Reads everything anew. Whatever is wrong is among the findings; nothing is thrown for it.
+    /// Reads and validates the configuration. Errors are returned as findings, not thrown.
     ///
     /// As in Patroni, a complete configuration in the environment replaces a file that has never
     /// existed.
@@ -53,7 +55,7 @@ public final class ConfigurationReader {
             findings.invalid(
                     Place.of(absentFile.toString()),
                     "",
-                    "there is no such file or directory; only the environment is used");
+                    "no such file or directory; using only the environment");
             LocalConfiguration alone = read(sources.withoutFile(), findings);
             if (!alone.isRefused()) {
                 return alone;
@@ -66,8 +68,8 @@ public final class ConfigurationReader {
         return new LocalConfiguration(from.read(findings), catalogue, providers, findings);
     }
 
-    /// What is given, not validated: for tools, which look at some of it only. Values mean what
-    /// they mean to the agent.
+    /// Returns the settings without validation, for tools that use only some of them. Values are
+    /// interpreted as the agent interprets them.
     public GivenSettings given() {
         Findings findings = new Findings();
         PlacedDocument given =
@@ -75,7 +77,7 @@ public final class ConfigurationReader {
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 
-    /// The settings in the environment alone, with what is wrong with them.
+    /// Returns only the settings from the environment, with any errors in them.
     public GivenSettings environment() {
         Findings findings = new Findings();
         PlacedDocument given = sources.strict().environment(findings);

@@ -5,58 +5,83 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The reference of all settings, in Markdown, printed from the catalogue.
+/// Generates the Markdown settings reference from the catalogue.
 public final class ConfigurationReference {
 
     private static final String INTRODUCTION =
             """
             # Configuration
 
-            A member reads one YAML file, a directory of them, or variables of its environment, and shares the *dynamic
-            configuration* with the other members through the store. The environment wins over files, files over the
-            dynamic configuration, and that over the standard values. `tamada --validate-config FILE` tells everything
-            that is wrong with a configuration, each with its place, what is allowed and what was probably meant.
+            A member reads its *local configuration* from a YAML file, a directory of YAML files, or environment variables.
+            It shares the *dynamic configuration* with the other members through the DCS. The order of precedence, highest
+            first, is: environment, files, dynamic configuration, defaults.
 
-            **Where**: *file* stands for files and environment; *store* for the dynamic configuration, which is changed
-            by `tamadactl edit-config` and begins as `bootstrap.dcs`; *both* for either, where the file wins. **Counts**
-            says when a changed value is in force: after a *reload* (SIGHUP, `tamadactl reload`; dynamic settings at
-            once), after a restart of the *server* (`tamadactl restart`; `tamadactl list` marks members that wait for one), after
-            a *restart* of the agent, or *once*, when a cluster is made. Every variable may also begin with `TAMADA_`: of two
-            that differ that one counts, and the other is named in a warning. One that is empty counts as not given. `PATRONI_CONFIGURATION` may hold a whole document, and then stands alone, where no file is named. Settings marked **secret** are never shown.
+            `tamada --validate-config FILE` reports every problem in a configuration, with its location, the valid values
+            and a suggested correction.
 
-            A section that `bootstrap.method` or `postgresql.create_replica_methods` names is yours: `command`, `no_params`
-            (don't add `--scope`, `--datadir` and the like), for replicas `no_leader` (works without a leader) and
-            `keep_data`, for bootstrap `keep_existing_recovery_conf` and `recovery_conf`; every other key is handed to the
-            command as `--key=value`. Tags, parameters of PostgreSQL and headers take any key, too.
+            The tables below use these terms:
+
+            | Column | Value | Meaning |
+            |---|---|---|
+            | Source | local | Set in a file or the environment. |
+            | Source | dynamic | Set in the dynamic configuration. It is initialized from `bootstrap.dcs` and changed with `tamadactl edit-config`. |
+            | Source | both | Set in either. The local value takes precedence. |
+            | Takes effect | reload | On SIGHUP or `tamadactl reload`. Dynamic settings take effect immediately. |
+            | Takes effect | PostgreSQL restart | After `tamadactl restart`. `tamadactl list` marks members with a pending restart. |
+            | Takes effect | agent restart | When the agent is restarted. |
+            | Takes effect | bootstrap | Only when a new cluster is bootstrapped. |
+            | Description | **Secret** | The value is never displayed. |
+
+            ## Environment variables
+
+            Every variable also accepts the prefix `TAMADA_` instead of `PATRONI_`. If both are set to different values, the
+            `TAMADA_` variable is used and a warning names the other. An empty variable is treated as unset.
+
+            If no file is specified, `PATRONI_CONFIGURATION` can hold a complete YAML document. The other variables are then ignored.
+
+            ## User-defined keys
+
+            `bootstrap.method` and `postgresql.create_replica_methods` can name custom sections with these keys:
+
+            | Key | Applies to | Meaning |
+            |---|---|---|
+            | `command` | Both | The command to run. |
+            | `no_params` | Both | Omits the default arguments, such as `--scope` and `--datadir`. |
+            | `no_leader` | Replica creation | The method can run when the cluster has no leader. |
+            | `keep_data` | Replica creation | Keeps the existing data directory. |
+            | `keep_existing_recovery_conf` | Bootstrap | Keeps the recovery configuration that the command wrote. |
+            | `recovery_conf` | Bootstrap | Recovery settings for the first start. |
+
+            Every other key is passed to the command as `--key=value`. Tags, PostgreSQL parameters and HTTP headers also accept any key.
 
             ## Errors and warnings
 
-            The agent starts with whatever Patroni starts with, unless that is unsafe.
+            The agent starts with any configuration that Patroni starts with, unless that is unsafe.
 
             | Input | Start and reload | `--validate-config` |
             |---|---|---|
             | An unknown or misplaced key | Warning | Warning |
-            | A key that resembles a known one; an empty value; the section of an unused store | Warning; it is ignored | Error |
-            | A wrong value in `log`, `journal`, `tags`, `watchdog`, `citus` or `bootstrap`, for a flag, or for a setting that only tunes behavior | Warning that names the value used instead | Error |
+            | A key that resembles a known one; an empty value; the section of an unused DCS | Warning; it is ignored | Error |
+            | An invalid value in `log`, `journal`, `tags`, `watchdog`, `citus` or `bootstrap`, for a boolean, or for a tuning setting | Warning that names the value used instead | Error |
             | A variable that cannot be converted, unless it restricts access to the REST API | Warning; the file's value is used | Error |
             | A file that does not exist, when the environment holds a complete configuration | Warning | Error |
-            | A missing required setting; a wrong address, path, credential or store setting; a password left as `#FIXME` | Error | Error |
+            | A missing required setting; an invalid address, path, credential or DCS setting; a password left as `#FIXME` | Error | Error |
 
             ## Syntax and limits
 
-            Files are UTF-8 in any locale. Scalars are read as PyYAML reads them: `on`, `off`, `yes` and `no` are booleans,
-            `0640` is octal, `1:30` is 90, and `4711e23` is text. Quote a password that looks like a number or a boolean.
-            In an address the port follows the last colon: `::1:5432` is `[::1]:5432`.
+            Files must be UTF-8, regardless of the locale. Scalars are parsed as in PyYAML: `on`, `off`, `yes` and `no` are booleans,
+            `0640` is octal, `1:30` is 90, and `4711e23` is a string. Quote a password that looks like a number or a boolean.
+            In an address, the port follows the last colon: `::1:5432` is `[::1]:5432`.
 
             | Limit | Value |
             |---|---|
-            | Size of a file, and text of all files together | %d bytes |
-            | Values in all files together; an alias counts like what it stands for | %d |
-            | Nesting | %d levels |
-            | Length of a line | %d characters |
+            | Size of one file, and total text in all files | %d bytes |
+            | Total values in all files; an alias counts as the values it refers to | %d |
+            | Nesting depth | %d levels |
+            | Line length | %d characters |
             | Files in a directory | %d |
 
-            This file is printed by `tamada --describe-settings`, which also knows the stores that you add.
+            This page is generated by `tamada --describe-settings`, which also includes any DCS providers that you add.
             """
                     .formatted(
                             InputLimits.BYTES_MAX,
@@ -69,7 +94,7 @@ public final class ConfigurationReference {
 
     private ConfigurationReference() {}
 
-    /// All settings, those of the stores that there are included.
+    /// Returns the reference of all settings, including those of the given DCS providers.
     public static String markdown(DcsProviders providers) {
         Catalogue catalogue = LocalConfiguration.catalogueFor(providers);
         Map<String, StringBuilder> chapters = new LinkedHashMap<>();
@@ -83,7 +108,7 @@ public final class ConfigurationReference {
                 text.append("\n## ")
                         .append(title)
                         .append(
-                                "\n\n| Setting | Value | Standard | Where | Counts | Variable | Meaning |\n")
+                                "\n\n| Setting | Value | Default | Source | Takes effect | Environment variable | Description |\n")
                         .append("|---|---|---|---|---|---|---|\n")
                         .append(rows));
         return text.toString();
@@ -91,15 +116,15 @@ public final class ConfigurationReference {
 
     private static Map<String, String> titles() {
         Map<String, String> titles = new LinkedHashMap<>();
-        titles.put("", "Names");
-        titles.put("bootstrap", "Making a cluster");
-        titles.put("dynamic", "Shared by the cluster");
+        titles.put("", "Global");
+        titles.put("bootstrap", "Bootstrap");
+        titles.put("dynamic", "Dynamic configuration");
         titles.put("postgresql", "PostgreSQL");
         titles.put("tags", "Tags");
         titles.put("restapi", "REST API");
-        titles.put("ctl", "Requests to members");
+        titles.put("ctl", "REST client");
         titles.put("log", "Log");
-        titles.put("journal", "Journal of decisions");
+        titles.put("journal", "Decision journal");
         titles.put("pgbouncer", "PgBouncer");
         titles.put("watchdog", "Watchdog");
         titles.put("citus", "Citus");
@@ -113,7 +138,7 @@ public final class ConfigurationReference {
         }
         boolean shared = setting.layer() == Setting.Layer.DYNAMIC;
         String key = shared ? "dynamic" : setting.path().size() == 1 ? "" : section;
-        return TITLES.getOrDefault(key, "Store `" + section + "`");
+        return TITLES.getOrDefault(key, "DCS `" + section + "`");
     }
 
     private static String row(Setting setting) {
@@ -122,35 +147,35 @@ public final class ConfigurationReference {
                         "`" + setting.name() + "`",
                         setting.type().allowed(),
                         setting.standard() == null ? "" : "`" + setting.standard() + "`",
-                        where(setting.layer()),
-                        counts(setting),
+                        source(setting.layer()),
+                        takesEffect(setting),
                         setting.variable() == null ? "" : "`PATRONI_" + setting.variable() + "`",
-                        meaning(setting));
+                        description(setting));
         return "| " + String.join(" | ", cells) + " |\n";
     }
 
-    private static String where(Setting.Layer layer) {
+    private static String source(Setting.Layer layer) {
         return switch (layer) {
-            case LOCAL -> "file";
-            case DYNAMIC -> "store";
+            case LOCAL -> "local";
+            case DYNAMIC -> "dynamic";
             case BOTH -> "both";
         };
     }
 
-    private static String counts(Setting setting) {
+    private static String takesEffect(Setting setting) {
         return switch (setting.effect()) {
-            case RESTART -> "restart";
+            case RESTART -> "agent restart";
             case RELOAD -> "reload";
-            case SERVER -> "server";
-            case ONCE -> "once";
+            case SERVER -> "PostgreSQL restart";
+            case ONCE -> "bootstrap";
         };
     }
 
-    private static String meaning(Setting setting) {
+    private static String description(Setting setting) {
         String need =
                 switch (setting.need()) {
                     case OPTIONAL -> "";
-                    case EXPECTED -> " Expected by validation.";
+                    case EXPECTED -> " Required by `--validate-config`.";
                     case REQUIRED -> " **Required.**";
                 };
         return setting.doc() + need + (setting.secret() ? " **Secret.**" : "");

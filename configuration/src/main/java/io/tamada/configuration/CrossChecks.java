@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What no single setting tells: settings that contradict each other or can't do what they are for.
+/// Checks that involve more than one value: conflicting settings, and settings that cannot work as
+/// configured.
 final class CrossChecks {
 
     private static final String UNFILLED = "#FIXME";
@@ -37,7 +38,7 @@ final class CrossChecks {
     void check() {
         unfilled(local.document().root(), List.of());
         reservedName();
-        nameOfAStandby();
+        standbyName();
         reachable("restapi", "connect_address");
         reachable("postgresql", "connect_address");
         pair("tags", "nofailover", "failover_priority");
@@ -50,7 +51,7 @@ final class CrossChecks {
         bootstrapMethod();
     }
 
-    /// What a generated template left open.
+    /// Reports placeholders left in a generated template.
     private void unfilled(@Nullable Object value, List<String> path) {
         if (value instanceof Map<?, ?> map) {
             map.forEach((key, inner) -> {
@@ -61,7 +62,8 @@ final class CrossChecks {
         } else if (value instanceof List<?> list) {
             list.forEach(item -> unfilled(item, path));
         } else if (value instanceof String text && text.startsWith(UNFILLED)) {
-            // Everybody knows this password, and the cluster's name and data must be chosen.
+            // A placeholder password is publicly known, and the cluster name and data directory
+            // must be set.
             boolean unsafe =
                     catalogue.isSecret(path)
                             || catalogue
@@ -73,7 +75,7 @@ final class CrossChecks {
                             unsafe ? Severity.REFUSED : Severity.INVALID,
                             local.placeOf(path),
                             String.join(".", path),
-                            "still to be filled in: " + UNFILLED));
+                            "replace the placeholder " + UNFILLED));
         }
     }
 
@@ -82,20 +84,19 @@ final class CrossChecks {
             findings.refuse(
                     place("name"),
                     "name",
-                    "reserved for strict synchronous mode; choose another name");
+                    "this name is reserved for strict synchronous mode; choose another name");
         }
     }
 
-    /// PostgreSQL knows a standby by its name with every other character replaced, and cut; and
-    /// what all members read in the store separates the names of synchronous standbys by commas.
-    private void nameOfAStandby() {
+    /// PostgreSQL truncates a standby's name and replaces its non-ASCII characters. The DCS stores
+    /// the names of synchronous standbys as a comma-separated list.
+    private void standbyName() {
         String name = text("name");
         if (name != null && !SYNCHRONOUS.matcher(name).matches()) {
             findings.notice(
                     place("name"),
                     "name",
-                    "a member of this name never becomes a synchronous standby; choose one of at most 63"
-                            + " ASCII characters, without a comma");
+                    "a member with this name cannot be a synchronous standby; use at most 63 ASCII characters and no comma");
         }
     }
 
@@ -111,9 +112,9 @@ final class CrossChecks {
                         findings.notice(
                                 place(path),
                                 String.join(".", path),
-                                "other machines can't reach '"
+                                "other hosts cannot connect to '"
                                         + address
-                                        + "'; give an address of this machine");
+                                        + "'; use an externally reachable address of this host");
                     }
                 });
     }
@@ -124,7 +125,7 @@ final class CrossChecks {
         if (on != null && rank != null) {
             boolean contradict =
                     Values.bool(on).orElse(false) == (Values.integer(rank).orElse(1) > 0);
-            String text = "given beside " + section + "." + flag + "; give only one of them";
+            String text = "is set together with " + section + "." + flag + "; set only one of them";
             if (contradict) {
                 findings.invalid(place(section, priority), section + "." + priority, text);
             } else {
@@ -140,7 +141,13 @@ final class CrossChecks {
                     findings.refuse(
                             place(section, inner),
                             section + "." + inner,
-                            "needs both " + first + " and " + second + "; " + key + " is missing");
+                            "requires both "
+                                    + first
+                                    + " and "
+                                    + second
+                                    + "; "
+                                    + key
+                                    + " is missing");
                 }
             }
         }
@@ -156,15 +163,15 @@ final class CrossChecks {
             problem = "has no effect without restapi.certfile; no client certificate is checked";
         } else if (text("restapi", "cafile") == null) {
             problem =
-                    "no client certificate is trusted, so every request that needs one is refused;"
-                            + " set restapi.cafile";
+                    "no client certificate is trusted, so every request that requires one is rejected; set restapi.cafile";
         }
         if (problem != null) {
             findings.invalid(place("restapi", "verify_client"), "restapi.verify_client", problem);
         }
     }
 
-    /// Without any of these the cluster would be one of its own, and nobody be told.
+    /// Without one of these settings, the cluster would silently bootstrap as an independent
+    /// cluster.
     private void standbyCluster() {
         ConfigDocument standby = local.document().section("bootstrap", "dcs", "standby_cluster");
         boolean active =
@@ -175,7 +182,7 @@ final class CrossChecks {
             findings.invalid(
                     place("bootstrap", "dcs", "standby_cluster"),
                     "bootstrap.dcs.standby_cluster",
-                    "follows nobody; give one of host, port and restore_command");
+                    "no replication source is configured; set host, port or restore_command");
         }
     }
 
@@ -186,11 +193,11 @@ final class CrossChecks {
             findings.invalid(
                     place("citus"),
                     "citus",
-                    "needs both group and database; without one of them it is ignored");
+                    "requires both group and database; the section is ignored");
         }
     }
 
-    /// The dynamic configuration's own reader tells what it wouldn't take as written.
+    /// Reports the values that the dynamic configuration parser would not use as written.
     private void firstDynamic() {
         for (String problem :
                 ClusterSettings.of(local.document().section("bootstrap", "dcs")).problems()) {
@@ -213,7 +220,7 @@ final class CrossChecks {
             findings.invalid(
                     place("bootstrap", "method"),
                     "bootstrap.method",
-                    "there is no bootstrap." + method + ".command, so that initdb would be used");
+                    "bootstrap." + method + ".command is not set, so initdb would be used");
         }
     }
 

@@ -13,8 +13,7 @@ import static io.tamada.configuration.Setting.dynamic;
 import io.tamada.ha.model.HaTimings;
 import java.util.List;
 
-/// The settings that the whole cluster shares in the store, but for those of the section
-/// `postgresql`.
+/// The cluster-wide settings stored in the DCS, except those in the `postgresql` section.
 final class DynamicSettings {
 
     static final List<Setting> ALL =
@@ -22,128 +21,143 @@ final class DynamicSettings {
                     dynamic(
                                     "profile",
                                     choice("default", "fast", "wan"),
-                                    "What ttl, loop_wait and retry_timeout are when not given:"
-                                            + " 30, 10, 10; fast: 5, 1, 2; wan: 60, 10, 20.")
+                                    "Selects the defaults of `ttl`, `loop_wait` and `retry_timeout`. `default`: 30, 10, 10; `fast`: 5, 1, 2; `wan`: 60, 10, 20.")
                             .or("default"),
                     dynamic(
                                     "ttl",
                                     number(HaTimings.TTL_MIN, Integer.MAX_VALUE),
-                                    "Seconds that the leader lock lives without renewal.")
+                                    "Duration of the leader lease, in seconds. The lease expires if it is not renewed within this time.")
                             .or("30"),
                     dynamic(
                                     "loop_wait",
                                     number(1, Integer.MAX_VALUE),
-                                    "The longest pause, in seconds, between two looks at the world.")
+                                    "Maximum time between two HA cycles, in seconds.")
                             .or("10"),
                     dynamic(
                                     "retry_timeout",
                                     number(1, Integer.MAX_VALUE),
-                                    "Seconds until an operation on store or PostgreSQL is given up.")
+                                    "Timeout for DCS and PostgreSQL operations, in seconds.")
                             .or("10"),
                     dynamic(
                                     "maximum_lag_on_failover",
                                     bytes(0),
-                                    "How far behind a member may be and still become leader.")
+                                    "Maximum lag of a failover candidate, measured from the leader's last published WAL position. Data loss can exceed this value.")
                             .or("1048576"),
                     dynamic(
                                     "maximum_lag_on_syncnode",
                                     bytes(-1),
-                                    "How far behind a synchronous standby may be; -1: no limit.")
+                                    "Maximum lag of a synchronous standby before it is replaced. -1 means no limit.")
                             .or("-1"),
                     dynamic(
                                     "max_timelines_history",
                                     number(0, Integer.MAX_VALUE),
-                                    "How many lines the history keeps; 0: all.")
+                                    "Maximum number of timeline history entries kept in the DCS. 0 keeps all.")
                             .or("0"),
                     dynamic(
                                     "primary_start_timeout",
                                     seconds(0),
-                                    "How long a primary that is starting or accepts no connections may make no progress before a failover.")
+                                    "Maximum time that a primary that is starting or not accepting connections can make no progress before a failover.")
                             .or("300"),
                     dynamic(
                             "master_start_timeout",
                             seconds(0),
-                            "The old name of primary_start_timeout."),
+                            "Legacy name of `primary_start_timeout`."),
                     dynamic(
                                     "primary_stop_timeout",
                                     seconds(0),
-                                    "How long a synchronous primary may take to stop.")
+                                    "Maximum time to wait for the primary to stop in synchronous mode. 0 disables the timeout.")
                             .or("0"),
                     dynamic(
                             "master_stop_timeout",
                             seconds(0),
-                            "The old name of primary_stop_timeout."),
+                            "Legacy name of `primary_stop_timeout`."),
                     dynamic(
                                     "primary_race_backoff",
                                     seconds(0),
-                                    "How long the race waits while WAL still moves.")
+                                    "Time for which a standby postpones the leader race while it is still receiving WAL.")
                             .or("0"),
                     dynamic(
                                     "synchronous_mode",
                                     choice(
                                             "on", "true", "yes", "1", "off", "false", "no", "0",
                                             "quorum"),
-                                    "Synchronous replication.")
+                                    "Enables synchronous replication. `quorum` selects quorum commit.")
                             .or("off"),
                     dynamic(
                                     "synchronous_mode_strict",
                                     FLAG,
-                                    "No commit without a synchronous standby.")
+                                    "Blocks commits while no synchronous standby is available.")
                             .or("false"),
                     dynamic(
                                     "synchronous_node_count",
                                     number(1, Integer.MAX_VALUE),
-                                    "How many synchronous standbys.")
+                                    "Number of synchronous standbys.")
                             .or("1"),
                     dynamic(
                                     "failsafe_mode",
                                     choice(
                                             "on", "true", "yes", "1", "off", "false", "no", "0",
                                             "quorum"),
-                                    "Stay primary by consent of all others while the store is silent; with `quorum`, by that of a majority, and then nobody takes over without a majority's votes.")
+                                    "Keeps the primary running while the DCS is unreachable, if all other members consent. With `quorum`, a majority is enough, and a failover also requires the votes of a majority.")
                             .or("off"),
-                    dynamic("check_timeline", FLAG, "Candidates must know the cluster's timeline.")
+                    dynamic(
+                                    "check_timeline",
+                                    FLAG,
+                                    "Excludes failover candidates whose timeline is unknown. Candidates on an older timeline are always excluded.")
                             .or("false"),
-                    dynamic("pause", FLAG, "Hands off: nothing is done automatically.").or("false"),
-                    dynamic("standby_cluster", MAPPING, "The cluster that this one follows."),
+                    dynamic(
+                                    "pause",
+                                    FLAG,
+                                    "Maintenance mode: disables automatic failover and other automatic actions.")
+                            .or("false"),
+                    dynamic(
+                            "standby_cluster",
+                            MAPPING,
+                            "Makes this cluster a standby cluster that replicates from a remote primary."),
                     dynamic(
                             "standby_cluster.host",
                             OPTIONAL_TEXT,
-                            "Its host; several, comma-separated."),
-                    dynamic("standby_cluster.port", number(1, 65_535), "Its port."),
+                            "Host of the remote primary, or a comma-separated list of hosts."),
+                    dynamic(
+                            "standby_cluster.port",
+                            number(1, 65_535),
+                            "Port of the remote primary."),
                     dynamic(
                             "standby_cluster.primary_slot_name",
                             OPTIONAL_TEXT,
-                            "The replication slot to use there."),
+                            "Replication slot to use on the remote primary."),
                     dynamic(
                             "standby_cluster.create_replica_methods",
                             LISTING,
-                            "How to clone from it."),
+                            "Methods used to clone the standby leader from the remote primary."),
                     dynamic(
                             "standby_cluster.restore_command",
                             OPTIONAL_TEXT,
-                            "Command that fetches WAL from its archive."),
+                            "Command that restores WAL from the remote primary's archive."),
                     dynamic(
                             "standby_cluster.archive_cleanup_command",
                             OPTIONAL_TEXT,
-                            "Command that tidies that archive."),
+                            "Command that removes WAL that is no longer needed from the archive."),
                     dynamic(
                             "standby_cluster.recovery_min_apply_delay",
                             OPTIONAL_TEXT,
-                            "How far to stay behind."),
+                            "Delay before the standby leader applies WAL."),
                     dynamic(
                                     "member_slots_ttl",
                                     seconds(0),
-                                    "How long slots of vanished members are kept.")
+                                    "Time for which the replication slot of an absent member is retained.")
                             .or("1800"),
                     dynamic("slots", MAPPING, "Permanent replication slots, by name."),
-                    dynamic("permanent_slots", MAPPING, "An old name of slots."),
-                    dynamic("permanent_replication_slots", MAPPING, "An old name of slots."),
-                    dynamic("ignore_slots", LISTING, "Slots that are left alone."),
+                    dynamic("permanent_slots", MAPPING, "Legacy name of `slots`."),
+                    dynamic("permanent_replication_slots", MAPPING, "Legacy name of `slots`."),
+                    dynamic(
+                            "ignore_slots",
+                            LISTING,
+                            "Replication slots that the agent does not manage or drop."),
                     dynamic(
                             "chaos",
                             choice("allowed"),
-                            "This is a test cluster: `tamadactl chaos` may do faults to it."));
+                            "Marks a test cluster: allows `tamadactl chaos` to inject faults."));
 
     private DynamicSettings() {}
 }

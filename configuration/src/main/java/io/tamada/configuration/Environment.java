@@ -13,22 +13,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The settings in environment variables: `PATRONI_…`, and the same with `TAMADA_…`, which wins.
+/// Settings from `PATRONI_*` and `TAMADA_*` environment variables. `TAMADA_*` takes precedence.
 ///
-/// A variable with an empty value counts as not given. Values keep the conversions that Patroni
-/// gives them.
+/// An empty variable is treated as unset. Values are converted as in Patroni.
 public final class Environment {
 
-    /// A whole configuration in one variable.
+    /// The variable that holds a complete configuration.
     private static final String DOCUMENT = "CONFIGURATION";
 
     private static final List<String> PREFIXES = List.of("PATRONI_", "TAMADA_");
 
-    /// Variables of our own prefix that are no settings.
+    /// `TAMADA_*` variables that are not settings.
     private static final Set<String> NO_SETTINGS =
             Set.of("TAMADA_JAVA_OPTS", "TAMADA_START_CACHE", "TAMADA_HOME");
 
-    /// Old names, and documented ones that Patroni itself doesn't heed.
+    /// Legacy names, and names that Patroni documents but does not read.
     private static final Map<String, String> ALIASES =
             Map.of(
                     "LOGLEVEL", "LOG_LEVEL",
@@ -49,7 +48,9 @@ public final class Environment {
     private final boolean strict;
     private final Map<String, Setting> known = new TreeMap<>();
 
-    /// @param variables the process environment; read once, so that a reload sees the same
+    /// Captures the environment.
+    ///
+    /// @param variables the process environment; copied, so that a reload sees the same values
     public Environment(Map<String, String> variables, Catalogue catalogue) {
         this(variables, catalogue, false);
     }
@@ -65,18 +66,18 @@ public final class Environment {
         }
     }
 
-    /// The same variables, of which none is ignored: an operator's command must not silently go to
-    /// the file's cluster instead of the variable's.
+    /// Returns a copy that rejects invalid variables instead of ignoring them. An operator's
+    /// command must not silently go to the cluster in the file instead of the one in the variable.
     Environment strict() {
         return new Environment(variables, catalogue, true);
     }
 
-    /// The sections of the stores that there are.
+    /// Returns the section names of the available DCS providers.
     Set<String> stores() {
         return catalogue.stores();
     }
 
-    /// The variable that holds a whole configuration, and its text.
+    /// Returns the name and value of the variable that holds a complete configuration.
     Optional<Map.Entry<String, String>> document() {
         return PREFIXES.reversed().stream()
                 .map(prefix -> prefix + DOCUMENT)
@@ -85,9 +86,9 @@ public final class Environment {
                 .findFirst();
     }
 
-    /// The settings in single variables.
+    /// Returns the settings from individual variables.
     ///
-    /// @param under what they are laid over
+    /// @param under the configuration that they override
     PlacedDocument settings(ConfigDocument under, Findings findings) {
         Map<String, @Nullable Object> root = new LinkedHashMap<>();
         Map<List<String>, Spot> spots = new HashMap<>();
@@ -95,7 +96,7 @@ public final class Environment {
             variables.forEach((variable, text) -> {
                 if (variable.startsWith(prefix)
                         && !text.isEmpty()
-                        && !isLinkToAService(variable, text)
+                        && !isServiceLink(variable, text)
                         && !NO_SETTINGS.contains(variable)) {
                     String name = variable.substring(prefix.length());
                     Setting setting = known.get(ALIASES.getOrDefault(name, name));
@@ -112,36 +113,36 @@ public final class Environment {
                 }
             });
         }
-        overruled(findings);
+        warnAboutConflicts(findings);
         dropCredentialsAlone(root, under);
         return new PlacedDocument(Place.of("the environment"), ConfigDocument.of(root), spots);
     }
 
-    /// Kubernetes tells each container of each service: of one called `patroni-etcd` in
-    /// `PATRONI_ETCD_PORT`, as `tcp://10.0.0.1:2379`.
-    private static boolean isLinkToAService(String variable, String text) {
+    /// Kubernetes sets variables for every Service in every container. For example, a Service named
+    /// `patroni-etcd` produces `PATRONI_ETCD_PORT=tcp://10.0.0.1:2379`.
+    private static boolean isServiceLink(String variable, String text) {
         return variable.endsWith("_PORT") && text.contains("://");
     }
 
-    /// Whoever sets both names of a setting, and not to the same, should know which one counts.
-    private void overruled(Findings findings) {
+    /// Warns when a setting has different values under the two prefixes.
+    private void warnAboutConflicts(Findings findings) {
         known.keySet()
                 .forEach(name -> {
-                    String theirs = variables.getOrDefault(PREFIXES.getFirst() + name, "");
-                    String ours = variables.getOrDefault(PREFIXES.getLast() + name, "");
-                    if (!theirs.isEmpty() && !ours.isEmpty() && !theirs.equals(ours)) {
+                    String patroni = variables.getOrDefault(PREFIXES.getFirst() + name, "");
+                    String tamada = variables.getOrDefault(PREFIXES.getLast() + name, "");
+                    if (!patroni.isEmpty() && !tamada.isEmpty() && !patroni.equals(tamada)) {
                         findings.notice(
                                 Place.variable(PREFIXES.getFirst() + name),
                                 "",
-                                "not used, since "
+                                "ignored because "
                                         + PREFIXES.getLast()
                                         + name
-                                        + " is set, too, and differs; unset one of them");
+                                        + " is set to a different value; unset one of them");
                     }
                 });
     }
 
-    /// People and schedulers set variables of their own; only a slip of the fingers is told.
+    /// Users and schedulers set their own variables, so only likely typos are reported.
     private void unknown(String prefix, String name, Findings findings) {
         if (!name.equals(DOCUMENT)) {
             NearestName.of(name, known.keySet())
@@ -149,7 +150,10 @@ public final class Environment {
                             findings.notice(
                                     Place.variable(prefix + name),
                                     "",
-                                    "unknown, ignored; did you mean " + prefix + nearest + "?"));
+                                    "unknown variable, ignored; did you mean "
+                                            + prefix
+                                            + nearest
+                                            + "?"));
         }
     }
 
@@ -227,7 +231,7 @@ public final class Environment {
         return value;
     }
 
-    /// A store's user and password alone don't choose that store; where a file does, they count.
+    /// A DCS user name and password alone do not select that DCS. They apply if a file selects it.
     private void dropCredentialsAlone(Map<String, @Nullable Object> root, ConfigDocument under) {
         for (String section : List.copyOf(new ArrayList<>(root.keySet()))) {
             if (catalogue.stores().contains(section)
@@ -243,7 +247,7 @@ public final class Environment {
     private static void put(Map<String, @Nullable Object> root, List<String> path, Object value) {
         Map<String, @Nullable Object> here = root;
         for (String key : path.subList(0, path.size() - 1)) {
-            // Only maps made right here are on the way.
+            // The path contains only maps created by this method.
             here =
                     (Map<String, @Nullable Object>)
                             here.computeIfAbsent(

@@ -1,23 +1,23 @@
 package io.tamada.configuration;
 
-/// Something about a configuration that its author should know.
+/// An error or warning about a configuration.
 ///
-/// @param place where it is
-/// @param path which setting; empty when none is concerned
-/// @param text what is wrong and what to do, without the place; never shows a secret
+/// @param place the source location
+/// @param path the setting name; empty if the finding is not about one setting
+/// @param text the problem and how to fix it, without the location; never contains a secret
 public record Finding(Severity severity, Place place, String path, String text) {
 
-    /// How bad it is.
+    /// The severity of a finding.
     public enum Severity {
-        /// The agent doesn't start with it.
+        /// The agent does not start.
         REFUSED,
-        /// Validation fails; the agent starts with it, as Patroni does, and warns.
+        /// Validation fails, but the agent starts with a warning, as Patroni does.
         INVALID,
-        /// Worth a warning.
+        /// A warning only.
         NOTICE
     }
 
-    /// One line: place, setting, sentence.
+    /// Returns the location, setting name and message on one line.
     @Override
     public String toString() {
         String line = place + ": " + (path.isEmpty() ? "" : path + ": ") + text;

@@ -6,11 +6,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Collects what was found, so that one run tells everything. Not for use by several threads.
+/// Collects findings so that one run reports all problems. Not thread-safe.
 public final class Findings {
 
-    /// More than anybody reads; bounds what a hostile file can produce.
-    private static final int MOST = 500;
+    /// Limits the number of findings that a malicious file can produce.
+    private static final int FINDINGS_MAX = 500;
 
     private final List<Finding> all = new ArrayList<>();
 
@@ -30,32 +30,35 @@ public final class Findings {
     }
 
     void add(Finding finding) {
-        // Beyond the limit one of each severity is kept: it may decide whether the agent starts.
-        if (all.size() < MOST ? !all.contains(finding) : severities.add(finding.severity())) {
+        // Beyond the limit, keep one finding of each severity: it can determine whether the agent
+        // starts.
+        if (all.size() < FINDINGS_MAX
+                ? !all.contains(finding)
+                : severities.add(finding.severity())) {
             all.add(finding);
         }
     }
 
-    /// Everything, in the order in which it was found.
+    /// Returns all findings in the order in which they were added.
     public List<Finding> all() {
         return List.copyOf(all);
     }
 
-    /// Those of one severity.
+    /// Returns the findings of one severity.
     public List<Finding> of(Severity severity) {
         return all.stream().filter(f -> f.severity() == severity).toList();
     }
 
-    /// True when the agent must not start.
+    /// Returns true if the agent must not start.
     public boolean refused() {
         return all.stream().anyMatch(f -> f.severity() == Severity.REFUSED);
     }
 
-    /// True when validation passes.
+    /// Returns true if validation passes.
     public boolean valid() {
         return all.stream().allMatch(f -> f.severity() == Severity.NOTICE);
     }
 
-    /// None yet.
+    /// Creates an empty collection.
     public Findings() {}
 }

@@ -3,9 +3,9 @@ package io.tamada.configuration;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.List;
 
-/// Settings as somebody gave them, not held against the catalogue.
+/// Settings that have not been validated against the catalogue.
 ///
-/// @param findings what can't be read
+/// @param findings errors that occurred while interpreted them
 public record GivenSettings(ConfigDocument document, List<Finding> findings) {
 
     public GivenSettings {

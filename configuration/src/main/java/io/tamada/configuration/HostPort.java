@@ -8,21 +8,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A port and the hosts that it belongs to, as in `10.0.0.1:5432` or `10.0.0.1,[::1]:5432`.
+/// A port with one or more hosts, as in `10.0.0.1:5432` or `10.0.0.1,[::1]:5432`.
 ///
-/// @param hosts without brackets; empty, or with `*`, for all addresses of the machine
+/// @param hosts the hosts, without brackets; an empty list or `*` means all local addresses
 public record HostPort(List<String> hosts, int port) {
 
     public HostPort {
         hosts = List.copyOf(hosts);
     }
 
-    /// Reads the common notation. As in Patroni, the port follows the last colon, so `::1:5432` is
-    /// port 5432 of `::1`, unless what precedes that colon is not an address.
+    /// Parses an address. As in Patroni, the port follows the last colon, so `::1:5432` is port
+    /// 5432 of `::1`, unless the text before that colon is not an address.
     ///
-    /// @param standardPort for text without a port; null when a port must be there
-    /// @return empty when the text is something else
-    public static Optional<HostPort> parse(String text, @Nullable Integer standardPort) {
+    /// @param defaultPort the port to use if the text has none; null if a port is required
+    /// @return empty if the text is not a valid address
+    public static Optional<HostPort> parse(String text, @Nullable Integer defaultPort) {
         String trimmed = text.strip();
         int colon = trimmed.lastIndexOf(':');
         String last = trimmed.substring(trimmed.lastIndexOf(',') + 1).strip();
@@ -32,9 +32,9 @@ public record HostPort(List<String> hosts, int port) {
                         : last.indexOf(':') != last.lastIndexOf(':')
                                 && !isIpv6(last.substring(0, last.lastIndexOf(':')));
         if (last.indexOf(':') < 0 || colonIsInAddress) {
-            return standardPort == null || trimmed.isEmpty()
+            return defaultPort == null || trimmed.isEmpty()
                     ? Optional.empty()
-                    : checked(hosts(trimmed), standardPort);
+                    : checked(hosts(trimmed), defaultPort);
         }
         try {
             int port = Integer.parseInt(trimmed.substring(colon + 1).strip());
@@ -56,7 +56,7 @@ public record HostPort(List<String> hosts, int port) {
 
     private static boolean isIpv6(String text) {
         try {
-            // The interface after a % need not exist on this machine.
+            // The interface after a % need not exist on this host.
             InetAddress _ = Inet6Address.ofLiteral(text.replaceFirst("%.+", ""));
             return true;
         } catch (IllegalArgumentException _) {
@@ -64,8 +64,8 @@ public record HostPort(List<String> hosts, int port) {
         }
     }
 
-    /// The same address without blanks and with each IPv6 address in brackets; text that is not an
-    /// address is returned unchanged.
+    /// Removes whitespace and puts each IPv6 address in brackets. Text that is not an address is
+    /// returned unchanged.
     static String withBrackets(String text) {
         int none = 0;
         return parse(text, none)
@@ -78,7 +78,7 @@ public record HostPort(List<String> hosts, int port) {
                 .orElse(text);
     }
 
-    /// True when it stands for all addresses of the machine.
+    /// Returns true if this address means all local addresses.
     public boolean isWildcard() {
         return hosts.isEmpty()
                 || hosts.stream()

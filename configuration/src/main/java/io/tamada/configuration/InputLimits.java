@@ -1,9 +1,9 @@
 package io.tamada.configuration;
 
-/// The limits on the size of one configuration, and how much of them it has used.
+/// Tracks the size of one configuration against the input limits.
 ///
-/// The files of a directory share them, and an alias counts like the value that it stands for.
-/// Input within the limits fits the agent's heap.
+/// The files of a directory share the limits, and an alias counts as the value that it refers to.
+/// Input within the limits fits in the agent's heap.
 final class InputLimits {
 
     static final int FILES_MAX = 1_000;
@@ -11,13 +11,13 @@ final class InputLimits {
     static final int VALUES_MAX = 100_000;
     static final int DEPTH_MAX = 50;
 
-    /// The time that the YAML scanner needs for a line grows with the square of its length.
+    /// The YAML scanner's time per line is quadratic in the line length.
     static final int LINE_MAX = 500_000;
 
     private long values;
     private long characters;
 
-    /// A limit is exceeded; the message names it.
+    /// Thrown when a limit is exceeded. The message names the limit.
     static final class Exceeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

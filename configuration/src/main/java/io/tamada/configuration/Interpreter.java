@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Turns a configuration as written into the configuration in force: each known setting gets the
-/// value of its [Reading], and values that do not fit are reported.
+/// Converts a configuration as written into the effective configuration. Each known setting gets
+/// the value of its [InterpretedValue], and invalid values are reported.
 ///
-/// A local value that is ignored becomes null and keeps its key, because a local key hides the
-/// dynamic one whatever its value is.
+/// An ignored local value becomes null but keeps its key, because a local key overrides the dynamic
+/// one regardless of its value.
 final class Interpreter {
 
-    /// Sections that Patroni runs with when they are not mappings.
+    /// Sections for which Patroni tolerates a value that is not a mapping.
     private static final Set<String> OPTIONAL_SECTIONS =
             Set.of("citus", "journal", "postgresql.callbacks");
 
     private static final List<String> PARAMETERS = List.of("postgresql", "parameters");
 
-    /// Receives what is wrong with a value.
+    /// Receives the problems found in values.
     interface Report {
         void add(Severity severity, List<String> path, String text);
     }
@@ -31,7 +31,7 @@ final class Interpreter {
     private final Catalogue catalogue;
     private final Report report;
 
-    /// True for values that can never stop the agent.
+    /// True if invalid values must not prevent the agent from starting.
     private final boolean lenient;
 
     private Interpreter(Catalogue catalogue, Report report, boolean lenient) {
@@ -40,8 +40,8 @@ final class Interpreter {
         this.lenient = lenient;
     }
 
-    /// The local configuration in force. `bootstrap.dcs` is checked, and stays as written. Neither
-    /// it nor the section of an unused store can stop the agent.
+    /// Returns the effective local configuration. `bootstrap.dcs` is checked but left as written.
+    /// Errors in it, or in the section of an unused DCS, do not prevent the agent from starting.
     static PlacedDocument local(Catalogue catalogue, PlacedDocument given, Findings findings) {
         Report report =
                 (severity, path, text) ->
@@ -68,11 +68,11 @@ final class Interpreter {
         return new PlacedDocument(given.source(), ConfigDocument.of(root), given.spots());
     }
 
-    /// The dynamic configuration with its section `postgresql` as it is in force. Anybody may have
-    /// written it, and one wrong value must not cost the others. The rest has a reader that does
-    /// the same.
+    /// Returns the dynamic configuration with the effective values of its `postgresql` section. Any
+    /// client may have written it, and one invalid value must not invalidate the others. The other
+    /// sections have their own parser that does the same.
     ///
-    /// @param problems gets a sentence about each value that is not used as written
+    /// @param problems receives a message for each value that is not used as written
     static ConfigDocument dynamic(
             Catalogue catalogue, ConfigDocument given, List<String> problems) {
         String key = PARAMETERS.getFirst();
@@ -94,13 +94,15 @@ final class Interpreter {
             Object _ = new Interpreter(catalogue, report, true).value(branch, given, path);
             return given;
         }
-        if (path.equals(PARAMETERS) && (given == null || Reading.isEmpty(given))) {
+        if (path.equals(PARAMETERS) && (given == null || InterpretedValue.isEmpty(given))) {
             // Null would delete the dynamic parameters when the two are merged.
             return Map.of();
         }
         Setting setting = branch.setting;
         boolean section = setting == null || !branch.children.isEmpty();
-        if (section && !(given instanceof Map) && (given == null || Reading.isEmpty(given))) {
+        if (section
+                && !(given instanceof Map)
+                && (given == null || InterpretedValue.isEmpty(given))) {
             return null;
         }
         Object value = setting == null ? section(given, path) : setting(setting, given, path);
@@ -121,22 +123,24 @@ final class Interpreter {
     }
 
     private @Nullable Object setting(Setting setting, @Nullable Object given, List<String> path) {
-        Reading reading = Reading.of(setting, given);
-        if (lenient && reading.severity() == Severity.REFUSED) {
-            reading = new Reading(null, Severity.INVALID, "it is ignored");
+        InterpretedValue interpreted = InterpretedValue.of(setting, given);
+        if (lenient && interpreted.severity() == Severity.REFUSED) {
+            interpreted = new InterpretedValue(null, Severity.INVALID, "it is ignored");
         }
-        Severity severity = reading.severity();
+        Severity severity = interpreted.severity();
         if (severity == Severity.NOTICE) {
-            report.add(severity, path, reading.remark());
+            report.add(severity, path, interpreted.remark());
         } else if (severity != null) {
             String problem =
                     given == null ? "has no value" : catalogue.refusal(setting, path, given);
             report.add(
                     severity,
                     path,
-                    reading.remark().isEmpty() ? problem : problem + "; " + reading.remark());
+                    interpreted.remark().isEmpty()
+                            ? problem
+                            : problem + "; " + interpreted.remark());
         }
-        return reading.value();
+        return interpreted.value();
     }
 
     private Map<String, @Nullable Object> entries(
@@ -146,9 +150,9 @@ final class Interpreter {
             String key = String.valueOf(name);
             Branch known = branch.children.get(SharedParameters.key(Catalogue.inLayer(path), key));
             if (known != null) {
-                Object inForce = value(known, value, with(path, key));
-                if (inForce != null || !lenient) {
-                    result.put(key, inForce);
+                Object effective = value(known, value, with(path, key));
+                if (effective != null || !lenient) {
+                    result.put(key, effective);
                 }
             } else if (holdsScalars(path) && (value instanceof Map || value instanceof List)) {
                 report.add(

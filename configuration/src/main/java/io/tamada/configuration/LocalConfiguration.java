@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A member's local configuration: files with the environment laid over them, read once, immutable.
+/// A member's local configuration: the files, overridden by the environment. Immutable.
 ///
-/// The accessors may be used when [#findings()] refuse nothing.
+/// Use the accessors only if [#isRefused()] is false.
 public final class LocalConfiguration {
 
     private final PlacedDocument placed;
@@ -45,17 +45,17 @@ public final class LocalConfiguration {
         findings = like.findings;
     }
 
-    /// This configuration as a running agent can take it over: what counts only after a restart
-    /// stays as it was.
+    /// Returns this configuration as a running agent can apply it. Settings that require a restart
+    /// keep their previous values.
     ///
-    /// @param waiting gets the names of the settings that have changed and wait for a restart
+    /// @param waiting receives the names of the changed settings that require a restart
     public LocalConfiguration reloadedOver(LocalConfiguration before, List<String> waiting) {
         ConfigDocument document =
                 RestartSettings.kept(catalogue, before.document(), document(), waiting);
         return waiting.isEmpty() ? this : new LocalConfiguration(this, document);
     }
 
-    /// The catalogue for the stores that there are.
+    /// Returns the catalogue for the available DCS providers.
     static Catalogue catalogueFor(DcsProviders providers) {
         Map<String, List<StoreSetting>> stores = new HashMap<>();
         for (String section : providers.sections()) {
@@ -70,23 +70,23 @@ public final class LocalConfiguration {
             findings.refuse(
                     placed.source(),
                     "",
-                    "no store is configured; expected one of the sections: "
+                    "no DCS is configured; add one of these sections: "
                             + String.join(", ", providers.sections())
                             + (providers.broken().isEmpty()
                                     ? ""
-                                    : " (can't be loaded: " + providers.broken() + ")"));
+                                    : " (failed to load: " + providers.broken() + ")"));
         } else if (given.size() > 1) {
             findings.invalid(
                     placed.keyOf(List.of(given.get(1))),
                     given.get(1),
-                    "a second store beside '"
+                    "more than one DCS is configured; '"
                             + given.getFirst()
-                            + "', which is the one used; give only one");
+                            + "' is used; remove the other sections");
         }
         given.stream().findFirst().ifPresent(section -> problems(providers, section, findings));
     }
 
-    /// What the provider finds in its section; a setting that is known to be wrong is enough.
+    /// Adds the provider's own checks of its section, unless the section already has an error.
     private void problems(DcsProviders providers, String section, Findings findings) {
         boolean known =
                 findings.of(Finding.Severity.REFUSED).stream()
@@ -100,10 +100,11 @@ public final class LocalConfiguration {
         }
     }
 
-    /// What a part of the agent has against these settings, with its place.
+    /// Converts an error reported by an agent component into a finding with a source location.
     ///
-    /// @param section whose settings it is about
-    /// @param problem a sentence, after the setting's name and a colon when it is about one
+    /// @param section the section that the error is about
+    /// @param problem the message, prefixed with the setting name and a colon if it is about one
+    ///   setting
     public Finding objection(String section, String problem) {
         int end = problem.indexOf(": ");
         boolean named =
@@ -116,7 +117,7 @@ public final class LocalConfiguration {
                 named ? problem.substring(end + 2) : problem);
     }
 
-    /// What there is to say about it.
+    /// Returns the errors and warnings for this configuration.
     public List<Finding> findings() {
         return findings;
     }
@@ -125,12 +126,13 @@ public final class LocalConfiguration {
         return findings.stream().anyMatch(f -> f.severity() == Finding.Severity.REFUSED);
     }
 
-    /// The settings in force: a value that is tolerated but not valid is replaced by its meaning.
+    /// Returns the effective settings. An invalid but tolerated value is replaced by the value used
+    /// instead.
     public ConfigDocument document() {
         return placed.document();
     }
 
-    /// Where a setting was given, for messages about it.
+    /// Returns the source location of a setting, for use in messages.
     public Place placeOf(String... path) {
         return placed.placeOf(List.of(path));
     }
@@ -148,15 +150,15 @@ public final class LocalConfiguration {
         return value == null ? "/service" : value.toString();
     }
 
-    /// The section of the store to use: of those given the first by name.
+    /// Returns the DCS section to use: the first configured one in alphabetical order.
     public String storeSection() {
         return stores.stream()
                 .filter(section -> document().at(section) != null)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no store configured"));
+                .orElseThrow(() -> new IllegalStateException("no DCS configured"));
     }
 
-    /// The Citus group; null unless group and database are given.
+    /// Returns the Citus group, or null unless both group and database are set.
     public @Nullable Integer citusGroup() {
         boolean complete = document().at("citus", "database") instanceof String;
         return complete && document().at("citus", "group") instanceof Number group
@@ -177,29 +179,30 @@ public final class LocalConfiguration {
         return new Tags(tags);
     }
 
-    /// Whether this member may make a new cluster. A Citus member always may, as in Patroni.
+    /// Returns whether this member may bootstrap a new cluster. As in Patroni, a Citus member
+    /// always may.
     public boolean mayInitialize() {
         return document().at("bootstrap") instanceof Map<?, ?> || citusGroup() != null;
     }
 
-    /// What a new cluster's dynamic configuration begins with.
+    /// Returns the initial dynamic configuration of a new cluster.
     public ConfigDocument firstDynamic() {
         ConfigDocument first = document().section("bootstrap", "dcs");
-        // What is lost in one group of several can't be told from what the others have.
+        // Data lost in one Citus group would leave it inconsistent with the other groups.
         return citusGroup() != null && first.at("synchronous_mode") == null
                 ? first.patched(ConfigDocument.of(Map.of("synchronous_mode", "quorum")))
                 : first;
     }
 
-    /// A dynamic configuration with the values of its section `postgresql` as they are in force.
+    /// Returns a dynamic configuration with the effective values of its `postgresql` section.
     ///
-    /// @param problems gets a sentence about each value that is not used as written
+    /// @param problems receives a message for each value that is not used as written
     public ConfigDocument usable(ConfigDocument dynamic, List<String> problems) {
         return Interpreter.dynamic(catalogue, dynamic, problems);
     }
 
-    /// `username:password` for the REST API from a section with `authentication` or the old `auth`;
-    /// empty without.
+    /// Returns the REST API credentials as `username:password`, from the section's `authentication`
+    /// or legacy `auth` setting. Empty if neither is set.
     public Optional<String> basicAuthentication(String section) {
         Object user = document().at(section, "authentication", "username");
         Object password = document().at(section, "authentication", "password");
@@ -209,12 +212,12 @@ public final class LocalConfiguration {
         return Optional.ofNullable(document().at(section, "auth")).map(Object::toString);
     }
 
-    /// Every secret value, to be kept out of logs.
+    /// Returns all secret values, so that they can be redacted from logs.
     public Set<String> secrets() {
         Set<String> secrets = new HashSet<>();
         Set<String> others = new HashSet<>();
         collect(document().root(), List.of(), secrets, others);
-        // A password that equals a user's name can't be told from it.
+        // A password that equals a user name cannot be distinguished from it.
         secrets.removeAll(others);
         return secrets;
     }
@@ -234,9 +237,9 @@ public final class LocalConfiguration {
         }
     }
 
-    /// Whether a flag is set.
-    public boolean flag(boolean standard, String... path) {
-        return Values.bool(document().at(path)).orElse(standard);
+    /// Returns the value of a boolean setting, or the default if it has none.
+    public boolean flag(boolean defaultValue, String... path) {
+        return Values.bool(document().at(path)).orElse(defaultValue);
     }
 
     private String text(String key) {

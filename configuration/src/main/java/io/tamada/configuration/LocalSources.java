@@ -20,20 +20,20 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where the local configuration comes from: a file, a directory of files, or the environment. Can
-/// be read again and again.
+/// The sources of the local configuration: a file, a directory of files, or the environment. Can be
+/// read repeatedly.
 final class LocalSources {
 
     private final @Nullable Path file;
     private final Environment environment;
     private final @Nullable Supplier<Map<String, ?>> settings;
 
-    /// @param file a file or a directory; null for the environment alone
+    /// @param file a file or a directory; null to use only the environment
     LocalSources(@Nullable Path file, Environment environment) {
         this(file, environment, null);
     }
 
-    /// @param settings given by a program, in place of a file
+    /// @param settings settings supplied by the application instead of a file
     LocalSources(
             @Nullable Path file,
             Environment environment,
@@ -43,28 +43,28 @@ final class LocalSources {
         this.environment = environment;
     }
 
-    /// The same for tools; see [Environment#strict()].
+    /// Returns the strict variant used by tools; see [Environment#strict()].
     LocalSources strict() {
         return new LocalSources(file, environment.strict(), settings);
     }
 
-    /// The environment alone.
+    /// Returns a variant that reads only the environment.
     LocalSources withoutFile() {
         return new LocalSources(null, environment);
     }
 
-    /// Reads everything anew, the environment laid over the files; nothing at all is refused.
+    /// Reads the files and overrides them with the environment. An empty configuration is an error.
     PlacedDocument read(Findings findings) {
         PlacedDocument given = given(findings);
         if (given.document().root().isEmpty() && !findings.refused()) {
-            findings.refuse(given.source(), "", emptiness());
+            findings.refuse(given.source(), "", emptyMessage());
         }
         return given;
     }
 
-    /// The same, where it may be empty.
+    /// Like [#read], but allows an empty configuration.
     PlacedDocument given(Findings findings) {
-        return OldLayout.modern(asWritten(findings), environment.stores());
+        return LegacyLayout.modern(asWritten(findings), environment.stores());
     }
 
     private PlacedDocument asWritten(Findings findings) {
@@ -88,7 +88,8 @@ final class LocalSources {
                 : environment(findings);
     }
 
-    /// A duration is whole seconds; what YAML has no type for, such as a path, is its text.
+    /// Converts a duration to whole seconds, and a value without a YAML type, such as a path, to a
+    /// string.
     private static @Nullable Object plain(@Nullable Object value) {
         return switch (value) {
             case Map<?, ?> map -> {
@@ -108,28 +109,26 @@ final class LocalSources {
         };
     }
 
-    private String emptiness() {
+    private String emptyMessage() {
         if (file == null) {
-            return "no configuration is given; name a file (tamada CONFIG.yml) or set PATRONI_CONFIGURATION or PATRONI_… variables";
+            return "no configuration found; specify a file (tamada CONFIG.yml), or set PATRONI_CONFIGURATION or other PATRONI_* variables";
         }
         return Files.isDirectory(file)
-                ? "no .yml or .yaml file in it holds a setting: the configuration is empty"
+                ? "the directory has no .yml or .yaml file with settings: the configuration is empty"
                 : "the configuration is empty";
     }
 
-    /// The settings in single variables.
+    /// Returns the settings from individual variables.
     PlacedDocument environment(Findings findings) {
         return environment.settings(ConfigDocument.EMPTY, findings);
     }
 
     private static PlacedDocument files(Path path, Findings findings) {
         Place place = Place.of(path.toString());
-        // Not when it may be there, in a folder that is closed to us: reading it tells why.
+        // False for a file in an inaccessible directory. InterpretedValue it then reports the
+        // cause.
         if (Files.notExists(path)) {
-            findings.refuse(
-                    place,
-                    "",
-                    "there is no such file or directory; give the path of the configuration");
+            findings.refuse(place, "", "no such file or directory; check the configuration path");
             return PlacedDocument.empty(place);
         }
         InputLimits limits = new InputLimits();
@@ -160,7 +159,7 @@ final class LocalSources {
                 all = next.document().root().isEmpty() ? all : all.patched(next);
             }
         } catch (IOException e) {
-            findings.refuse(place, "", "can't be listed: " + reason(e));
+            findings.refuse(place, "", "cannot list the directory: " + reason(e));
         }
         return all;
     }
@@ -169,15 +168,16 @@ final class LocalSources {
         String source = file.toString();
         Place place = Place.of(source);
         try {
-            // A pipe or a device has no size worth asking for; whatever it gives is cut at the same
-            // limit.
+            // A pipe or device has no meaningful size, so the limit is enforced while interpreted.
             byte[] bytes;
             try (var in = Files.newInputStream(file)) {
                 bytes = in.readNBytes(InputLimits.BYTES_MAX + 1);
             }
             if (bytes.length > InputLimits.BYTES_MAX) {
                 findings.refuse(
-                        place, "", "too large; the limit is " + InputLimits.BYTES_MAX + " bytes");
+                        place,
+                        "",
+                        "the file is too large; the limit is " + InputLimits.BYTES_MAX + " bytes");
                 return PlacedDocument.empty(place);
             }
             String text =
@@ -188,9 +188,9 @@ final class LocalSources {
                             .toString();
             return YamlReader.mapping(source, text, findings, limits);
         } catch (CharacterCodingException e) {
-            findings.refuse(place, "", "not UTF-8 text; save it in that encoding");
+            findings.refuse(place, "", "the file is not valid UTF-8; convert it to UTF-8");
         } catch (IOException e) {
-            findings.refuse(place, "", "can't be read: " + reason(e));
+            findings.refuse(place, "", "cannot read the file: " + reason(e));
         }
         return PlacedDocument.empty(place);
     }
@@ -198,7 +198,7 @@ final class LocalSources {
     private static String reason(IOException e) {
         return switch (e) {
             case java.nio.file.AccessDeniedException _ -> "permission denied";
-            case java.nio.file.NoSuchFileException _ -> "it is not there";
+            case java.nio.file.NoSuchFileException _ -> "no such file or directory";
             default -> e.getClass().getSimpleName();
         };
     }

@@ -4,13 +4,13 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Finds the name that somebody probably meant.
+/// Suggests the intended name for a misspelled one.
 final class NearestName {
 
     private NearestName() {}
 
-    /// The nearest of the known names, if it is near enough to be a slip of the fingers: at most
-    /// two changes, fewer in short names.
+    /// Returns the closest known name if the difference is a likely typo: at most two edits, fewer
+    /// for short names.
     static Optional<String> of(String written, Collection<String> known) {
         return known.stream()
                 .filter(name -> Math.abs(written.length() - name.length()) <= 2)
@@ -25,7 +25,7 @@ final class NearestName {
         return shorter < 4 ? 0 : shorter < 6 ? 1 : 2;
     }
 
-    /// How many single changes lead from one to the other; a swap of neighbours is one.
+    /// Returns the edit distance. Swapping two adjacent characters is one edit.
     static int distance(String a, String b) {
         int[] beforeLast = new int[b.length() + 1];
         int[] last = new int[b.length() + 1];

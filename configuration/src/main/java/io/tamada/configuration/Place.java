@@ -1,18 +1,18 @@
 package io.tamada.configuration;
 
-/// Where something was written.
+/// A location in a configuration source.
 ///
-/// @param source a file's path, or `environment variable NAME`
-/// @param line counted from 1; 0 when the source as a whole is meant
-/// @param column counted from 1; 0 when the source as a whole is meant
+/// @param source a file path, or `environment variable NAME`
+/// @param line the 1-based line; 0 for the whole source
+/// @param column the 1-based column; 0 for the whole source
 public record Place(String source, int line, int column) {
 
-    /// A whole source.
+    /// Returns the location of a whole source.
     public static Place of(String source) {
         return new Place(source, 0, 0);
     }
 
-    /// A variable of the environment.
+    /// Returns the location of an environment variable.
     public static Place variable(String name) {
         return of("environment variable " + name);
     }

@@ -5,14 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A configuration tree that remembers where each of its parts was written.
+/// A configuration tree with the source location of each element.
 ///
-/// @param source where it came from as a whole
+/// @param source the source of the whole document
 /// @param document the tree
-/// @param spots by path; positions in lists are numbers
+/// @param spots the locations by path; list elements are identified by their index
 public record PlacedDocument(Place source, ConfigDocument document, Map<List<String>, Spot> spots) {
 
-    /// Where a key and its value begin. For an item of a list both are the item's.
+    /// The start locations of a key and its value. For a list element, both are the element's
+    /// location.
     public record Spot(Place key, Place value) {}
 
     public PlacedDocument {
@@ -23,14 +24,15 @@ public record PlacedDocument(Place source, ConfigDocument document, Map<List<Str
         return new PlacedDocument(source, ConfigDocument.EMPTY, Map.of());
     }
 
-    /// Where the value at a path begins; for a path that is not there, where its nearest ancestor's
-    /// key is.
+    /// Returns the location of the value at a path. For a missing path, returns the location of its
+    /// nearest ancestor's key.
     public Place placeOf(List<String> path) {
         Spot exact = spots.get(path);
         return exact != null ? exact.value() : keyOf(path);
     }
 
-    /// Where the key at a path is; for a path that is not there, where its nearest ancestor's is.
+    /// Returns the location of the key at a path. For a missing path, returns the location of its
+    /// nearest ancestor's key.
     public Place keyOf(List<String> path) {
         for (int length = path.size(); length > 0; length--) {
             Spot spot = spots.get(path.subList(0, length));
@@ -41,7 +43,7 @@ public record PlacedDocument(Place source, ConfigDocument document, Map<List<Str
         return source;
     }
 
-    /// This tree with a patch laid over it, as [ConfigDocument#patched] does.
+    /// Returns this tree with a patch applied, as in [ConfigDocument#patched].
     public PlacedDocument patched(PlacedDocument patch) {
         Map<List<String>, Spot> merged = new HashMap<>(spots);
         merged.putAll(patch.spots);

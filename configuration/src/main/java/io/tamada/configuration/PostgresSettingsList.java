@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The settings of the section `postgresql`.
+/// The settings of the `postgresql` section.
 final class PostgresSettingsList {
 
-    /// Programs that `bin_name` may rename.
+    /// Executables that `bin_name` can rename.
     private static final List<String> PROGRAMS =
             List.of(
                     "pg_ctl",
@@ -93,29 +93,32 @@ final class PostgresSettingsList {
         List<Setting> all =
                 new ArrayList<>(
                         List.of(
-                                local("postgresql.listen", address, "Where PostgreSQL listens.")
+                                local(
+                                                "postgresql.listen",
+                                                address,
+                                                "Addresses and port on which PostgreSQL listens.")
                                         .with(Need.EXPECTED)
                                         .with(Effect.SERVER)
                                         .env("POSTGRESQL_LISTEN"),
                                 local(
                                                 "postgresql.connect_address",
                                                 address,
-                                                "Where others reach PostgreSQL.")
+                                                "Address at which other members and clients reach PostgreSQL.")
                                         .with(Need.EXPECTED)
                                         .env("POSTGRESQL_CONNECT_ADDRESS"),
                                 local(
                                                 "postgresql.proxy_address",
                                                 address,
-                                                "Where clients reach PostgreSQL through a proxy.")
+                                                "Address at which clients reach PostgreSQL through a proxy.")
                                         .env("POSTGRESQL_PROXY_ADDRESS"),
-                                local("postgresql.data_dir", FILE, "The data directory.")
+                                local("postgresql.data_dir", FILE, "PostgreSQL data directory.")
                                         .with(Need.REQUIRED)
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_DATA_DIR"),
                                 local(
                                                 "postgresql.config_dir",
                                                 OPTIONAL_FILE,
-                                                "The directory of the configuration files; standard: data_dir.")
+                                                "Directory of the PostgreSQL configuration files. Default: `data_dir`.")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_CONFIG_DIR"),
                                 both(
@@ -127,19 +130,19 @@ final class PostgresSettingsList {
                                 local(
                                                 "postgresql.bin_dir",
                                                 OPTIONAL_FILE,
-                                                "The directory of PostgreSQL's programs; standard: PATH.")
+                                                "Directory of the PostgreSQL binaries. Default: search `PATH`.")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_BIN_DIR"),
                                 both(
                                                 "postgresql.database",
                                                 TEXT,
-                                                "The database for the agent's own connections.")
+                                                "Database that the agent connects to.")
                                         .or("postgres")
                                         .with(Effect.RESTART),
                                 local(
                                                 "postgresql.pgpass",
                                                 OPTIONAL_FILE,
-                                                "Password file that is written for PostgreSQL's programs.")
+                                                "Password file that the agent writes for the PostgreSQL binaries.")
                                         .or("~/pgpass")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_PGPASS")));
@@ -148,7 +151,7 @@ final class PostgresSettingsList {
                     both(
                                     "postgresql.bin_name." + program,
                                     TEXT,
-                                    "Another name of the program " + program + ".")
+                                    "Alternative name of the executable " + program + ".")
                             .env("POSTGRESQL_BIN_" + program.toUpperCase(Locale.ROOT)));
         }
         return all;
@@ -160,11 +163,11 @@ final class PostgresSettingsList {
             String path = "postgresql.authentication." + user + ".";
             String variable = user.toUpperCase(Locale.ROOT) + "_";
             all.add(
-                    local(path + "username", TEXT, "The user for " + user + ".")
+                    local(path + "username", TEXT, "Name of the " + user + " account.")
                             .with(user.equals("rewind") ? Need.OPTIONAL : Need.EXPECTED)
                             .env(variable + "USERNAME"));
             all.add(
-                    local(path + "password", OPTIONAL_TEXT, "That user's password.")
+                    local(path + "password", OPTIONAL_TEXT, "Password of this user.")
                             .env(variable + "PASSWORD")
                             .asSecret());
             for (String option : CONNECTION_OPTIONS) {
@@ -172,7 +175,7 @@ final class PostgresSettingsList {
                         local(
                                         path + option,
                                         OPTIONAL_TEXT,
-                                        "libpq's connection option " + option + ".")
+                                        "The libpq connection option " + option + ".")
                                 .env(variable + option.toUpperCase(Locale.ROOT));
                 all.add(option.equals("sslpassword") ? setting.asSecret() : setting);
             }
@@ -184,37 +187,40 @@ final class PostgresSettingsList {
         List<Setting> all =
                 new ArrayList<>(
                         List.of(
-                                both("postgresql.parameters", MAPPING, "Parameters of PostgreSQL."),
-                                both("postgresql.pg_hba", LISTING, "The lines of pg_hba.conf."),
-                                both("postgresql.pg_ident", LISTING, "The lines of pg_ident.conf."),
+                                both(
+                                        "postgresql.parameters",
+                                        MAPPING,
+                                        "PostgreSQL configuration parameters."),
+                                both("postgresql.pg_hba", LISTING, "Lines of pg_hba.conf."),
+                                both("postgresql.pg_ident", LISTING, "Lines of pg_ident.conf."),
                                 both(
                                         "postgresql.custom_conf",
                                         OPTIONAL_FILE,
-                                        "A file that is included instead of the original postgresql.conf."),
+                                        "File included instead of the original postgresql.conf."),
                                 both(
                                         "postgresql.recovery_conf",
                                         MAPPING,
-                                        "Recovery settings of a standby."),
+                                        "Additional recovery settings for a standby."),
                                 both(
                                                 "postgresql.use_unix_socket",
                                                 FLAG,
-                                                "The agent's own connections use the unix socket.")
+                                                "Makes the agent connect to PostgreSQL through the Unix socket.")
                                         .or("false"),
                                 both(
                                                 "postgresql.use_unix_socket_repl",
                                                 FLAG,
-                                                "Replication on the same machine does so, too.")
+                                                "Makes local replication connections use the Unix socket.")
                                         .or("false"),
                                 local(
                                                 "postgresql.server_log",
                                                 FILE,
-                                                "File for what PostgreSQL writes to stderr: with logging_collector until that begins, else its whole log, of which the last 32 MB are kept.")
+                                                "File that receives PostgreSQL's stderr: the output until `logging_collector` starts, or the whole log if that is off. The last 32 MB are kept.")
                                         .with(Effect.RESTART),
                                 both("postgresql.krbsrvname", TEXT, "Kerberos service name."),
                                 dynamic(
                                                 "postgresql.use_slots",
                                                 FLAG,
-                                                "Replication slots for members.")
+                                                "Enables replication slots for members.")
                                         .or("true")));
         for (String role : List.of("primary", "replica", "standby_leader")) {
             all.add(
@@ -226,12 +232,12 @@ final class PostgresSettingsList {
                     both(
                             "postgresql.pg_hba_" + role,
                             LISTING,
-                            "pg_hba.conf while the role is " + role + "."));
+                            "Lines of pg_hba.conf while the role is " + role + "."));
             all.add(
                     both(
                             "postgresql.pg_ident_" + role,
                             LISTING,
-                            "pg_ident.conf while the role is " + role + "."));
+                            "Lines of pg_ident.conf while the role is " + role + "."));
         }
         return all;
     }
@@ -243,12 +249,12 @@ final class PostgresSettingsList {
                                 both(
                                                 "postgresql.create_replica_methods",
                                                 LISTING,
-                                                "Ways to make a replica, tried in this order.")
+                                                "Methods for creating a replica, tried in order.")
                                         .or("basebackup"),
                                 both(
                                         "postgresql.create_replica_method",
                                         LISTING,
-                                        "The old name of create_replica_methods."),
+                                        "Legacy name of `create_replica_methods`."),
                                 both(
                                         "postgresql.basebackup",
                                         BASEBACKUP_OPTIONS,
@@ -257,48 +263,48 @@ final class PostgresSettingsList {
                                 both(
                                                 "postgresql.use_pg_rewind",
                                                 FLAG,
-                                                "Undo a former primary's surplus by pg_rewind.")
+                                                "Uses pg_rewind to rejoin a former primary whose timeline has diverged.")
                                         .or("false"),
                                 both(
                                                 "postgresql.remove_data_directory_on_rewind_failure",
                                                 FLAG,
-                                                "Clone again when pg_rewind failed.")
+                                                "Removes the data directory and clones the member again if pg_rewind fails.")
                                         .or("false"),
                                 both(
                                                 "postgresql.remove_data_directory_on_diverged_timelines",
                                                 FLAG,
-                                                "Clone again when timelines parted.")
+                                                "Removes the data directory and clones the member again if its timeline has diverged.")
                                         .or("false"),
                                 both(
                                                 "postgresql.remove_data_directory_on_missing_wal",
                                                 FLAG,
-                                                "Clone again when the WAL that comes next is gone at the source.")
+                                                "Removes the data directory and clones the member again if the upstream server no longer has the required WAL.")
                                         .or("false"),
                                 both(
                                         "postgresql.keep_diverged_wal",
                                         TEXT,
-                                        "A folder where WAL that a failover left behind is kept, with a list of its transactions, before it is undone."),
+                                        "Directory in which diverged WAL is saved after a failover, with a list of its transactions, before it is discarded."),
                                 both(
                                                 "postgresql.pg_ctl_timeout",
                                                 new ValueType.Amount(
                                                         ValueType.Amount.Unit.SECONDS, 1, 86_400),
-                                                "How long a start, stop or restart is waited for; one that makes progress goes on.")
+                                                "Timeout for a PostgreSQL start, stop or restart. An operation that is still making progress continues.")
                                         .or("60"),
                                 both(
                                         "postgresql.pre_promote",
                                         TEXT,
-                                        "Command before promotion; a failure, or more time than pg_ctl_timeout, stops the promotion."),
+                                        "Command run before promotion. The promotion is aborted if it fails or exceeds `pg_ctl_timeout`."),
                                 both(
                                         "postgresql.before_stop",
                                         TEXT,
-                                        "Command before PostgreSQL is stopped, for which it has pg_ctl_timeout.")));
+                                        "Command run before PostgreSQL is stopped. Limited to `pg_ctl_timeout`.")));
         for (String event :
                 List.of("on_start", "on_stop", "on_restart", "on_reload", "on_role_change")) {
             all.add(
                     both(
                             "postgresql.callbacks." + event,
                             TEXT,
-                            "Command that is called as: command action role scope."));
+                            "Callback for this event, run as `command action role scope`."));
         }
         return all;
     }
@@ -308,12 +314,15 @@ final class PostgresSettingsList {
                 local(
                         "postgresql.replication",
                         MAPPING,
-                        "The old place of authentication.replication."),
+                        "Legacy location of `authentication.replication`."),
                 local(
                         "postgresql.superuser",
                         MAPPING,
-                        "The old place of authentication.superuser."),
-                local("postgresql.pg_rewind", MAPPING, "The old place of authentication.rewind."),
-                local("postgresql.name", TEXT, "The old place of name."));
+                        "Legacy location of `authentication.superuser`."),
+                local(
+                        "postgresql.pg_rewind",
+                        MAPPING,
+                        "Legacy location of `authentication.rewind`."),
+                local("postgresql.name", TEXT, "Legacy location of the top-level `name`."));
     }
 }

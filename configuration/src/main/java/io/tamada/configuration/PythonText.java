@@ -4,13 +4,13 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Scalars as Python prints them. Patroni uses this text wherever it needs text and has another
-/// type, for example for a password that was written without quotes.
+/// Formats scalars as Python does. Patroni uses this form wherever it needs a string and gets
+/// another type, for example for an unquoted password.
 public final class PythonText {
 
     private PythonText() {}
 
-    /// `None`, `True` or `False`, a float with the fewest digits, or the value's own text.
+    /// Returns `None`, `True`, `False`, the shortest form of a float, or the value's string form.
     public static String of(@Nullable Object value) {
         return switch (value) {
             case null -> "None";

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Settings that count only once the agent is started anew: a reload leaves them as they were.
+/// Keeps settings that require an agent restart unchanged during a reload.
 final class RestartSettings {
 
     private RestartSettings() {}
 
-    /// The changed document with the old values of those settings.
+    /// Returns the changed document with the previous values of the settings that require a
+    /// restart.
     ///
-    /// @param waiting gets the names of those that differ
+    /// @param waiting receives the names of those that changed
     static ConfigDocument kept(
             Catalogue catalogue,
             ConfigDocument before,
@@ -35,8 +36,8 @@ final class RestartSettings {
         return result;
     }
 
-    /// A store's section counts as one, but for what its store takes over while it runs: half of an
-    /// old and half of a new one reach no store.
+    /// A DCS section is treated as one unit, except for its reloadable settings. A mix of old and
+    /// new values might not connect to any DCS.
     private static List<List<String>> paths(Catalogue catalogue) {
         List<List<String>> paths = new ArrayList<>();
         for (Setting setting : catalogue.settings()) {
@@ -49,7 +50,7 @@ final class RestartSettings {
         return paths;
     }
 
-    /// A document without what can be reloaded in this place.
+    /// Returns the document without the reloadable settings under this path.
     private static ConfigDocument withoutReloaded(
             Catalogue catalogue, List<String> place, ConfigDocument document) {
         ConfigDocument result = document;
@@ -76,7 +77,7 @@ final class RestartSettings {
         return ConfigDocument.of(root);
     }
 
-    /// @param value null removes what is there
+    /// @param value null removes the existing value
     private static Map<String, @Nullable Object> with(
             Map<?, ?> map, List<String> path, @Nullable Object value) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();

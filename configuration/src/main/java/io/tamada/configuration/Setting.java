@@ -3,14 +3,14 @@ package io.tamada.configuration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One setting: everything that reading, validation, the environment and the documentation need to
-/// know of it.
+/// The definition of one setting, used for parsing, validation, environment variables and
+/// documentation.
 ///
-/// @param path its keys from the root of the layer
-/// @param standard what counts when it is not given, as text; null for nothing
-/// @param variable its environment variable without the prefix; null when it has none
-/// @param secret never shown
-/// @param doc one sentence
+/// @param path the keys from the root of the layer
+/// @param standard the default value as a string; null if there is none
+/// @param variable the environment variable without its prefix; null if there is none
+/// @param secret true if the value is never displayed
+/// @param doc a short description
 public record Setting(
         List<String> path,
         ValueType type,
@@ -22,32 +22,32 @@ public record Setting(
         boolean secret,
         String doc) {
 
-    /// Where it may be given.
+    /// Where a setting can be set.
     public enum Layer {
         /// The local file or the environment.
         LOCAL,
-        /// The dynamic configuration in the store, at first taken from `bootstrap.dcs`.
+        /// The dynamic configuration in the DCS, initialized from `bootstrap.dcs`.
         DYNAMIC,
-        /// Both; the local one counts.
+        /// Either layer. The local value takes precedence.
         BOTH
     }
 
-    /// When a changed value counts.
+    /// When a changed value takes effect.
     public enum Effect {
-        /// Once the agent is started anew.
+        /// After an agent restart.
         RESTART,
-        /// With the next reload.
+        /// On the next reload.
         RELOAD,
-        /// Once PostgreSQL is restarted, which an operator does.
+        /// After an operator restarts PostgreSQL.
         SERVER,
-        /// Only while a new cluster is made.
+        /// Only when a new cluster is bootstrapped.
         ONCE
     }
 
-    /// What happens when it is missing.
+    /// Whether a setting is required.
     public enum Need {
         OPTIONAL,
-        /// Validation asks for it; the agent starts without.
+        /// Validation fails without it, but the agent starts.
         EXPECTED,
         REQUIRED
     }
@@ -101,7 +101,7 @@ public record Setting(
         return new Setting(path, type, standard, layer, effect, need, variable, true, doc);
     }
 
-    /// The keys, joined by dots.
+    /// Returns the keys joined by dots.
     public String name() {
         return String.join(".", path);
     }

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// PostgreSQL's parameters that all members have in common: a standby with less than its primary
-/// doesn't start. They count from the dynamic configuration alone.
+/// PostgreSQL parameters that must be the same on all members: a standby does not start with a
+/// lower value than its primary. They can be set only in the dynamic configuration.
 final class SharedParameters {
 
     private static final List<String> PLACE = List.of("postgresql", "parameters");
 
-    /// The most that PostgreSQL takes for its processes.
+    /// PostgreSQL's upper limit for process counts.
     private static final int PROCESSES_MAX = 262_143;
 
-    /// What the agent itself gives, and from which setting.
+    /// Parameters that the agent sets, mapped to the setting that each is derived from.
     private static final Map<String, String> GIVEN =
             Map.of(
                     "listen_addresses", "postgresql.listen",
@@ -96,17 +96,17 @@ final class SharedParameters {
                 .with(Effect.SERVER);
     }
 
-    /// The key to look a parameter up by: case doesn't matter in their names.
+    /// Returns the lookup key. Parameter names are case-insensitive.
     ///
-    /// @param parent where the key stands, without `bootstrap.dcs`
+    /// @param parent the parent path, without `bootstrap.dcs`
     static String key(List<String> parent, String key) {
         return parent.equals(PLACE) ? key.toLowerCase(Locale.ROOT) : key;
     }
 
-    /// Why a parameter has no effect where it stands: in a member's own configuration, or among
-    /// those of one role.
+    /// Explains why a parameter has no effect in the local configuration or in the role-specific
+    /// parameters.
     ///
-    /// @param path of a key that is no setting there, without `bootstrap.dcs`
+    /// @param path the path of a key that is not a setting in that layer, without `bootstrap.dcs`
     static Optional<String> misplaced(List<String> path) {
         boolean parameter =
                 path.size() == 3
@@ -117,15 +117,14 @@ final class SharedParameters {
         }
         String name = path.getLast().toLowerCase(Locale.ROOT);
         if (GIVEN.containsKey(name)) {
-            return Optional.of("has no effect; " + GIVEN.get(name) + " says what it is");
+            return Optional.of("has no effect; " + GIVEN.get(name) + " determines its value");
         }
         return ALL.stream()
                 .filter(setting -> setting.path().getLast().equals(name))
                 .findFirst()
                 .map(setting ->
-                        "has no effect here, since all members must have the same; it belongs to the"
-                                + " dynamic configuration: bootstrap.dcs."
+                        "has no effect here because it must be the same on all members; set it in the dynamic configuration: bootstrap.dcs."
                                 + setting.name()
-                                + " before the first start, `edit-config` afterwards");
+                                + " before bootstrap, or `edit-config` afterwards");
     }
 }

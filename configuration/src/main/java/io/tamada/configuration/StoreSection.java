@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// A store's section as its provider describes it.
+/// Builds the settings of a DCS section from its provider's description.
 final class StoreSection {
 
     private static final int PORT_MAX = 65_535;
 
     private StoreSection() {}
 
-    /// The section's settings. A provider that describes none gets a section that takes every key.
+    /// Returns the section's settings. If the provider describes none, the section accepts any key.
     static List<Setting> of(String section, List<StoreSetting> described) {
         if (described.isEmpty()) {
             return List.of(
-                    Setting.local(section, new ValueType.Mapping(), "How to reach the store.")
+                    Setting.local(section, new ValueType.Mapping(), "DCS connection settings.")
                             .with(Effect.RESTART));
         }
         return described.stream().map(each -> setting(section, each)).toList();

@@ -13,11 +13,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the keys of a local configuration against the catalogue: unknown, misplaced and missing
-/// ones.
+/// Checks a local configuration against the catalogue for unknown, misplaced and missing keys.
 ///
-/// Patroni ignores unknown keys, and people keep data of their own beside the settings. So an
-/// unknown key is a warning, and fails validation only when it looks like a typing error.
+/// Patroni ignores unknown keys, and users keep their own data in the same file. An unknown key is
+/// therefore a warning, and fails validation only if it looks like a typo.
 final class Validator {
 
     private static final Pattern PLAIN_KEY = Pattern.compile("[\\w.-]{1,63}");
@@ -39,7 +38,7 @@ final class Validator {
     }
 
     private void level(Branch branch, Map<?, ?> values, List<String> path) {
-        Set<String> own = namesOfTheirOwn(path);
+        Set<String> own = userDefinedKeys(path);
         values.forEach((name, value) -> {
             String key = String.valueOf(name);
             List<String> here = new ArrayList<>(path);
@@ -67,7 +66,7 @@ final class Validator {
                             findings.invalid(
                                     local.placeOf(path),
                                     name(path),
-                                    "option '" + option + "' can't be given; the agent does"));
+                                    "option '" + option + "' is reserved by the agent; remove it"));
         } else if (value instanceof Map<?, ?> map) {
             level(branch, map, path);
         }
@@ -76,10 +75,10 @@ final class Validator {
     private void unknown(Branch branch, String key, List<String> path) {
         Place place = local.keyOf(path);
         String shown = shownName(branch, path);
-        Optional<String> elsewhere = rightPlace(key, path);
+        Optional<String> elsewhere = correctLocation(key, path);
         Optional<String> nearest = NearestName.of(key, branch.children.keySet());
         if (elsewhere.isPresent()) {
-            findings.notice(place, shown, "has no effect here; it belongs to " + elsewhere.get());
+            findings.notice(place, shown, "has no effect here; move it to " + elsewhere.get());
         } else if (nearest.isPresent()) {
             List<String> meant = new ArrayList<>(path.subList(0, path.size() - 1));
             meant.add(nearest.get());
@@ -112,8 +111,8 @@ final class Validator {
         return !unused && local.document().at(setting.path().toArray(String[]::new)) == null;
     }
 
-    /// A key beside a secret, or with a secret's name in it, may be the secret itself, with a slip
-    /// of the fingers before it.
+    /// A key next to a secret, or one that contains a secret's name, may be a mistyped line that
+    /// includes the secret itself.
     private String shownName(Branch branch, List<String> path) {
         String key = path.getLast();
         boolean near = NearestName.of(key, branch.children.keySet()).isPresent();
@@ -122,13 +121,13 @@ final class Validator {
                         .anyMatch(child -> child.setting != null && child.setting.secret());
         boolean shown =
                 PLAIN_KEY.matcher(key).matches()
-                        && (near || !(besideSecret || Catalogue.soundsSecret(key)));
+                        && (near || !(besideSecret || Catalogue.looksSecret(key)));
         List<String> parent = path.subList(0, path.size() - 1);
         return shown ? name(path) : parent.isEmpty() ? "a key" : "a key in " + name(parent);
     }
 
-    /// Where a key that means nothing here would mean something.
-    private Optional<String> rightPlace(String key, List<String> path) {
+    /// Returns the correct location of a misplaced key.
+    private Optional<String> correctLocation(String key, List<String> path) {
         List<String> parent = path.subList(0, path.size() - 1);
         boolean dynamicHere =
                 parent.isEmpty()
@@ -145,19 +144,19 @@ final class Validator {
                         "the dynamic configuration: "
                                 + "bootstrap.dcs."
                                 + setting.name()
-                                + " before the first start, `edit-config` afterwards");
+                                + " before bootstrap, or `edit-config` afterwards");
             }
             boolean inDynamic = Catalogue.isDynamic(path);
             if (setting.layer() == Layer.LOCAL
                     && inDynamic
                     && Catalogue.inLayer(path).equals(setting.path())) {
-                return Optional.of("each member's own configuration: " + setting.name());
+                return Optional.of("each member's local configuration: " + setting.name());
             }
             if (setting.layer() != Layer.DYNAMIC
                     && setting.path().equals(List.of("postgresql", key))
                     && (parent.isEmpty() || (Catalogue.inLayer(path).size() == 1 && inDynamic))) {
                 return Optional.of(
-                        "the section postgresql: "
+                        "the postgresql section: "
                                 + (inDynamic ? "bootstrap.dcs." : "")
                                 + setting.name());
             }
@@ -165,8 +164,8 @@ final class Validator {
         return Optional.empty();
     }
 
-    /// Keys that the user names elsewhere: methods to make a replica, and to make a new cluster.
-    private Set<String> namesOfTheirOwn(List<String> path) {
+    /// Returns user-defined keys: the names of custom replica creation and bootstrap methods.
+    private Set<String> userDefinedKeys(List<String> path) {
         Set<String> own = new HashSet<>();
         List<String> inner = Catalogue.inLayer(path);
         if (inner.equals(List.of("postgresql"))) {

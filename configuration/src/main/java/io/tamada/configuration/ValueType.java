@@ -12,18 +12,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// What a setting's value may be, and how text from the environment becomes one.
+/// The type of a setting, which determines its valid values and how an environment variable is
+/// converted.
 ///
-/// Values are as loosely typed as Patroni's: a number may be given as text, a flag as `on`.
+/// Values are loosely typed, as in Patroni: a number can be a string, and a boolean can be `on`.
 public sealed interface ValueType {
 
-    /// Whether a value that is there (not null) may be used.
+    /// Returns whether a non-null value is valid.
     boolean accepts(Object value);
 
-    /// In words, to follow "expected".
+    /// Describes the valid values, as a phrase that follows "expected".
     String allowed();
 
-    /// Any plain value that is not blank; numbers and flags count as the text that they are.
+    /// A non-blank scalar. Numbers and booleans are converted to strings.
     record Text() implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -32,11 +33,11 @@ public sealed interface ValueType {
 
         @Override
         public String allowed() {
-            return "a text that is not empty";
+            return "a non-empty string";
         }
     }
 
-    /// Any plain value, the empty text included.
+    /// Any scalar, including the empty string.
     record OptionalText() implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -45,13 +46,13 @@ public sealed interface ValueType {
 
         @Override
         public String allowed() {
-            return "a text";
+            return "a string";
         }
     }
 
-    /// A path that this system can have.
+    /// A path that is valid on this system.
     ///
-    /// @param mayBeEmpty where the empty text counts as not given
+    /// @param mayBeEmpty true if the empty string means unset
     record FilePath(boolean mayBeEmpty) implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -87,10 +88,10 @@ public sealed interface ValueType {
     record Amount(Unit unit, long min, long max) implements ValueType {
 
         enum Unit {
-            NONE("a whole number"),
-            BYTES("a size in bytes, or with one of the units B, kB, MB, GB, TB,"),
-            MEGABYTES("a size in MB, or with one of the units kB, MB, GB, TB,"),
-            SECONDS("a time in seconds, or with one of the units ms, s, min, h, d,");
+            NONE("an integer"),
+            BYTES("a size in bytes (or with a unit: B, kB, MB, GB, TB)"),
+            MEGABYTES("a size in MB (or with a unit: kB, MB, GB, TB)"),
+            SECONDS("a duration in seconds (or with a unit: ms, s, min, h, d)");
 
             private final String words;
 
@@ -123,7 +124,7 @@ public sealed interface ValueType {
         }
     }
 
-    /// A number of seconds that is not negative, with or without a fraction.
+    /// A non-negative number of seconds, optionally with a fraction.
     record Fraction() implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -147,7 +148,7 @@ public sealed interface ValueType {
         }
     }
 
-    /// One of some words, whatever their case.
+    /// One of a set of keywords, case-insensitive.
     record Choice(Set<String> words) implements ValueType {
         public Choice {
             words = Set.copyOf(words);
@@ -164,8 +165,8 @@ public sealed interface ValueType {
         }
     }
 
-    /// `host:port`; the host may be empty, `*` or an IPv6 address in brackets, and there may be
-    /// several, comma-separated.
+    /// `host:port`. The host can be empty, `*`, an IPv6 address in brackets, or a comma-separated
+    /// list.
     record Address(boolean portRequired) implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -181,8 +182,8 @@ public sealed interface ValueType {
         }
     }
 
-    /// A list of plain values; one of them alone counts as a list of one, a text with commas as
-    /// several.
+    /// A list of scalars. A single scalar is a list of one element, and a string is split at
+    /// commas.
     record Listing() implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -201,7 +202,7 @@ public sealed interface ValueType {
         }
     }
 
-    /// A mapping with keys of the user's own.
+    /// A mapping with user-defined keys.
     record Mapping() implements ValueType {
         @Override
         public boolean accepts(Object value) {
@@ -210,14 +211,14 @@ public sealed interface ValueType {
 
         @Override
         public String allowed() {
-            return "a mapping (lines of the form 'key: value', indented)";
+            return "a mapping (indented 'key: value' lines)";
         }
     }
 
-    /// Options of one of PostgreSQL's programs, without the dashes: a list of bare names and of
-    /// `name: value`, or a mapping.
+    /// Options for a PostgreSQL executable, without the leading dashes: a list of names and `name:
+    /// value` pairs, or a mapping.
     ///
-    /// @param reserved those that the agent gives itself
+    /// @param reserved the options that the agent controls
     record Options(Set<String> reserved) implements ValueType {
         public Options {
             reserved = Set.copyOf(reserved);
@@ -230,7 +231,7 @@ public sealed interface ValueType {
                     : value instanceof Map<?, ?>;
         }
 
-        /// Those among the given ones that are reserved.
+        /// Returns the reserved options that the value contains.
         List<String> reservedAmong(Object value) {
             Stream<?> names =
                     value instanceof List<?> list
@@ -245,11 +246,11 @@ public sealed interface ValueType {
 
         @Override
         public String allowed() {
-            return "a list of options, as: [name, {name: value}]";
+            return "a list of options, for example [name, {name: value}]";
         }
     }
 
-    /// Anything; whoever uses the value looks at it closer.
+    /// Any value. The component that uses it validates it.
     record Anything() implements ValueType {
         @Override
         public boolean accepts(Object value) {

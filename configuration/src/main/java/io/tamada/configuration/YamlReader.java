@@ -28,28 +28,29 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
-/// Reads YAML 1.1 (`on`, `off`, `yes` and `no` are booleans) into plain values with their places.
+/// Parses YAML 1.1 (`on`, `off`, `yes` and `no` are booleans) into plain values with their source
+/// locations.
 ///
-/// Values are built from the parser's events, so reading stops as soon as a limit on size or depth
-/// is exceeded. Every error becomes a finding with its place. A finding never repeats a value,
-/// which may be a password that lacks its quotes.
+/// Values are built from parser events, so parsing stops as soon as a size or depth limit is
+/// exceeded. Every error becomes a finding with a location. A finding never quotes a value, because
+/// it could be an unquoted password.
 public final class YamlReader {
 
-    /// A deeper value is reported at the place of its ancestor. No setting is that deep.
+    /// A deeper value is reported at its ancestor's location. No setting is nested that deeply.
     private static final int PLACES_DEPTH_MAX = 8;
 
-    /// So is every value after this many: places take more memory than the values themselves.
+    /// Locations are recorded for this many values only: they use more memory than the values.
     private static final int PLACES_MAX = 10_000;
 
     private static final String QUOTES =
-            "; a value that begins with one of * & ! % @ ` or contains ': ' or ' #' needs quotes";
+            "; quote any value that starts with one of * & ! % @ ` or contains ': ' or ' #'";
 
     private static final Set<Tag> SCALARS =
             Set.of(Tag.STR, Tag.NULL, Tag.BOOL, Tag.INT, Tag.FLOAT, Tag.TIMESTAMP);
     private static final Set<Tag> MAPPINGS = Set.of(Tag.MAP, Tag.SET);
     private static final Set<Tag> SEQUENCES = Set.of(Tag.SEQ, Tag.OMAP, Tag.PAIRS);
 
-    /// A value with an anchor, and what each alias of it uses of the limits.
+    /// An anchored value, and the amount that each alias of it counts toward the limits.
     private record Anchored(@Nullable Object value, long values, long characters, int height) {}
 
     private final String source;
@@ -74,20 +75,20 @@ public final class YamlReader {
         this.parser = new ParserImpl(new StreamReader(text), options);
     }
 
-    /// Reads a document whose root is a mapping; an empty one gives an empty tree.
+    /// Parses a document whose root is a mapping. An empty document produces an empty tree.
     public static PlacedDocument mapping(String source, String text, Findings findings) {
         return mapping(source, text, findings, new InputLimits());
     }
 
-    /// The same for one of several documents that share the limits.
+    /// Parses one of several documents that share the limits.
     static PlacedDocument mapping(
             String source, String text, Findings findings, InputLimits limits) {
         return new YamlReader(source, text, findings, limits).document();
     }
 
-    /// Reads any value, without keeping places.
+    /// Parses any value, without recording locations.
     ///
-    /// @return null when it is null, and also when it can't be read, which is then a finding
+    /// @return null for a null value, or for a parse error, which is added to the findings
     public static @Nullable Object value(String source, String text, Findings findings) {
         return new YamlReader(source, text, findings, new InputLimits()).read();
     }
@@ -124,13 +125,11 @@ public final class YamlReader {
             findings.refuse(
                     placeOfIndex(e.getPosition()),
                     "",
-                    "not valid YAML: a character that YAML doesn't allow (code "
-                            + e.getCodePoint()
-                            + "); remove it");
+                    "not valid YAML: illegal character (code " + e.getCodePoint() + "); remove it");
         } catch (Unreadable | InputLimits.Exceeded e) {
             findings.refuse(place(position), "", String.valueOf(e.getMessage()));
         } catch (YAMLException | IllegalArgumentException _) {
-            findings.refuse(place(position), "", "not valid YAML after this place" + QUOTES);
+            findings.refuse(place(position), "", "not valid YAML after this position" + QUOTES);
         }
         return null;
     }
@@ -143,7 +142,7 @@ public final class YamlReader {
         Object root = node(next());
         next();
         if (!next().is(Event.ID.StreamEnd)) {
-            throw new Unreadable("not valid YAML: a second document begins here; remove the ---");
+            throw new Unreadable("not valid YAML: a second document starts here; remove the ---");
         }
         return root;
     }
@@ -231,7 +230,7 @@ public final class YamlReader {
                 findings.notice(
                         place(key.getStartMark()),
                         parent + name,
-                        "given twice; the last one counts");
+                        "duplicate key; the last value is used");
             }
             own.put(name, child(name, key, next()));
         }
@@ -246,19 +245,19 @@ public final class YamlReader {
         Object name = node(key);
         if (name instanceof Map || name instanceof List) {
             position = key.getStartMark();
-            throw new Unreadable("a key must be plain text");
+            throw new Unreadable("a key must be a scalar");
         }
-        // A key is not a value of its own.
+        // Keys do not count as values.
         limits.use(-1, 0);
         return name instanceof Double ? PythonText.of(name) : String.valueOf(name);
     }
 
-    /// Of several mappings after `<<`, the first one that has a key wins.
+    /// If several mappings follow `<<`, the first one that has a key takes precedence.
     private static void merge(@Nullable Object given, Map<String, @Nullable Object> into) {
         List<?> mappings = given instanceof List<?> list ? list : Collections.singletonList(given);
         for (Object each : mappings.reversed()) {
             if (!(each instanceof Map<?, ?> map)) {
-                throw new Unreadable("not valid YAML: << needs a mapping or a list of mappings");
+                throw new Unreadable("not valid YAML: << requires a mapping or a list of mappings");
             }
             map.forEach((key, value) -> into.put(String.valueOf(key), value));
         }
@@ -288,7 +287,7 @@ public final class YamlReader {
         if (tag != null
                 && !tag.equals("!")
                 && known.stream().noneMatch(each -> each.getValue().equals(tag))) {
-            throw new Unreadable("not valid YAML: a tag that is not known here" + QUOTES);
+            throw new Unreadable("not valid YAML: unsupported tag" + QUOTES);
         }
     }
 
@@ -304,7 +303,7 @@ public final class YamlReader {
         return new Place(source, line, before.length() - before.lastIndexOf('\n'));
     }
 
-    /// The parser's sentence without the piece of text that it quotes.
+    /// Returns the parser's message without the input that it quotes.
     private static String problem(@Nullable String text) {
         return String.valueOf(text)
                 .replaceAll("(?s)\\b(tag handle|for the tag|directive)\\b.*", "$1")

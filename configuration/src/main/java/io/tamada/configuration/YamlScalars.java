@@ -7,12 +7,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/// The types and values of YAML 1.1 scalars, as PyYAML reads them for Patroni.
+/// Resolves the types and values of YAML 1.1 scalars as PyYAML does for Patroni.
 ///
-/// SnakeYAML's own rules are wider: it reads `4711e23` as a number, which changes a password.
+/// SnakeYAML's own rules are broader: it parses `4711e23` as a number, which would change a
+/// password.
 final class YamlScalars {
 
-    /// A longer scalar is text. The time to convert a number grows with the square of its length.
+    /// A longer scalar is a string. Converting a number takes time quadratic in its length.
     private static final int NUMBER_LENGTH_MAX = 1000;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
@@ -38,7 +39,7 @@ final class YamlScalars {
 
     private YamlScalars() {}
 
-    /// The type of a scalar without quotes or tag. A date stays text.
+    /// Returns the type of an unquoted, untagged scalar. A date remains a string.
     static Tag typeOf(String text) {
         if (text.length() > NUMBER_LENGTH_MAX) {
             return Tag.STR;
@@ -55,7 +56,7 @@ final class YamlScalars {
         return FLOAT.matcher(text).matches() ? Tag.FLOAT : Tag.STR;
     }
 
-    /// The value of a scalar of this type; the text itself when it is not of that type.
+    /// Converts a scalar to the given type. Returns the string itself if it is not of that type.
     static @Nullable Object value(Tag type, String text) {
         if (type.equals(Tag.NULL)) {
             return null;

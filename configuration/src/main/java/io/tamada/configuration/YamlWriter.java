@@ -17,12 +17,12 @@ public final class YamlWriter {
 
     private YamlWriter() {}
 
-    /// Block style, with a line end after the last line.
+    /// Returns the value in block style, with a trailing newline.
     public static String block(@Nullable Object value) {
         return dump(value, DumperOptions.FlowStyle.BLOCK);
     }
 
-    /// One line without a line end, for example `{a: b}`.
+    /// Returns the value on one line without a newline, for example `{a: b}`.
     public static String flow(@Nullable Object value) {
         return dump(value, DumperOptions.FlowStyle.FLOW).stripTrailing();
     }
@@ -45,7 +45,7 @@ public final class YamlWriter {
                 .dump(value);
     }
 
-    /// Java prints `1.0E20`, which is text in YAML 1.1.
+    /// Java prints `1.0E20`, which is a string in YAML 1.1.
     private static final class Floats extends Representer {
         Floats(DumperOptions options) {
             super(options);
@@ -60,7 +60,7 @@ public final class YamlWriter {
         }
     }
 
-    /// Has text quoted that either PyYAML or SnakeYAML would read as something else.
+    /// Forces quotes on strings that PyYAML or SnakeYAML would parse as another type.
     private static final class Types extends Resolver {
         @Override
         public Tag resolve(NodeId kind, String value, boolean implicit) {

@@ -1,5 +1,5 @@
-/// The configuration: one catalogue of settings, from which reading, validation and the
-/// environment's names follow.
+/// Configuration parsing and validation. Both, and the environment variable names, are derived from
+/// one catalogue of settings.
 @NullMarked
 package io.tamada.configuration;
 

@@ -121,9 +121,9 @@ class EnvironmentTest {
         assertThat(findings.all())
                 .extracting(Finding::toString)
                 .containsExactly(
-                        "environment variable PATRONI_SHELF_BORDS: unknown, ignored; did you mean"
+                        "environment variable PATRONI_SHELF_BORDS: unknown variable, ignored; did you mean"
                                 + " PATRONI_SHELF_BOARDS?",
-                        "environment variable TAMADA_RESTAPI_LISTN: unknown, ignored; did you mean"
+                        "environment variable TAMADA_RESTAPI_LISTN: unknown variable, ignored; did you mean"
                                 + " TAMADA_RESTAPI_LISTEN?");
     }
 
@@ -161,8 +161,7 @@ class EnvironmentTest {
         assertThat(findings.all())
                 .extracting(Finding::toString)
                 .containsExactly(
-                        "environment variable PATRONI_SCOPE: not used, since TAMADA_SCOPE is set,"
-                                + " too, and differs; unset one of them");
+                        "environment variable PATRONI_SCOPE: ignored because TAMADA_SCOPE is set to a different value; unset one of them");
     }
 
     @Test

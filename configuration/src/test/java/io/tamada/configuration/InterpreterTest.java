@@ -25,7 +25,7 @@ class InterpreterTest {
         ConfigDocument complete =
                 YamlReader.mapping("", ShelfConfiguration.COMPLETE, new Findings()).document();
         ConfigDocument marked =
-                complete.patched(OldLayout.tree(List.of(setting.split("\\.")), "PLACE"));
+                complete.patched(LegacyLayout.tree(List.of(setting.split("\\.")), "PLACE"));
         return Configurations.read(
                 directory, YamlWriter.block(marked.root()).replace("PLACE", yaml));
     }

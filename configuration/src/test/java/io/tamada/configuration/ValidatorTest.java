@@ -68,7 +68,7 @@ class ValidatorTest {
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.NOTICE);
                     assertThat(finding.path()).isEqualTo("name");
-                    assertThat(finding.text()).contains("never becomes a synchronous standby");
+                    assertThat(finding.text()).contains("cannot be a synchronous standby");
                 });
     }
 
@@ -124,7 +124,7 @@ class ValidatorTest {
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.NOTICE);
                     assertThat(finding.text())
-                            .startsWith("has no effect here; it belongs to ")
+                            .startsWith("has no effect here; move it to ")
                             .contains(right);
                 });
     }
@@ -140,7 +140,7 @@ class ValidatorTest {
                 .singleElement()
                 .satisfies(finding ->
                         assertThat(finding.text())
-                                .contains("each member's own configuration: postgresql.listen"));
+                                .contains("each member's local configuration: postgresql.listen"));
     }
 
     @ParameterizedTest
@@ -149,8 +149,8 @@ class ValidatorTest {
             value = {
                 "max_connections: 200     | bootstrap.dcs.postgresql.parameters.max_connections",
                 "MAX_WAL_SENDERS: 20      | bootstrap.dcs.postgresql.parameters.max_wal_senders",
-                "port: 5433               | postgresql.listen says what it is",
-                "cluster_name: other      | scope says what it is"
+                "port: 5433               | postgresql.listen determines its value",
+                "cluster_name: other      | scope determines its value"
             })
     void aParameterThatIsNotAMembersOwnIsNoticed(String parameter, String right) {
         for (String section : List.of("  parameters:\n", "  parameters_replica:\n")) {
@@ -173,13 +173,13 @@ class ValidatorTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{use_pg_rewind: true} | {parameters: {Max_Connections: 5}}       | expected a whole number from 25",
+                "{use_pg_rewind: true} | {parameters: {Max_Connections: 5}}       | expected an integer from 25",
                 "{use_pg_rewind: true} | {parameters: {wal_level: minimal}}       | expected one of hot_standby, logical",
-                "{use_pg_rewind: true} | {rewind: [dry-run]}                      | option 'dry-run' can't be given",
-                "{use_pg_rewind: true} | {basebackup: [{host: x}, verbose]}       | option 'host' can't be given",
-                "[data-checksums,      | [pwfile: /x, data-checksums,             | option 'pwfile' can't be given",
-                "ttl: 30               | standby_cluster: {primary_slot_name: x}  | follows nobody",
-                "tags:                 | citus: {group: 1}                        | needs both group and database"
+                "{use_pg_rewind: true} | {rewind: [dry-run]}                      | option 'dry-run' is reserved by the agent",
+                "{use_pg_rewind: true} | {basebackup: [{host: x}, verbose]}       | option 'host' is reserved by the agent",
+                "[data-checksums,      | [pwfile: /x, data-checksums,             | option 'pwfile' is reserved by the agent",
+                "ttl: 30               | standby_cluster: {primary_slot_name: x}  | no replication source",
+                "tags:                 | citus: {group: 1}                        | requires both group and database"
             })
     void whatWouldNotDoAsWrittenFailsValidation(String from, String to, String text) {
         String yaml =
@@ -210,7 +210,7 @@ class ValidatorTest {
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.REFUSED);
                     assertThat(finding.path()).isEqualTo(path);
-                    assertThat(finding.text()).contains("doesn't fit; expected ");
+                    assertThat(finding.text()).contains("is invalid; expected ");
                 });
     }
 
@@ -251,7 +251,7 @@ class ValidatorTest {
         assertThat(findings(yaml))
                 .anySatisfy(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.REFUSED);
-                    assertThat(finding.text()).contains("no store is configured").contains("shelf");
+                    assertThat(finding.text()).contains("no DCS is configured").contains("shelf");
                 });
     }
 

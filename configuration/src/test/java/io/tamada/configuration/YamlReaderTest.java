@@ -122,7 +122,7 @@ class YamlReaderTest {
         assertThat(findings.of(Finding.Severity.REFUSED)).hasSize(2);
     }
 
-    /// Whatever is done to a valid file, reading it ends in values or in findings with a place,
+    /// Whatever is done to a valid file, interpreted it ends in values or in findings with a place,
     /// never in an exception, and no secret shows.
     @Test
     void damagedFilesNeverThrow() {

@@ -14,13 +14,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// TLS towards peers. Certificates and authorities that are renewed on disk count for the next
-/// connections, without a restart.
+/// Client-side TLS for requests to other members. Certificates and CA files renewed on disk apply
+/// to new connections without a restart.
 final class ClientTls {
 
     private ClientTls() {}
 
-    /// @throws IOException when a file can't be read: which one, and why
+    /// @throws IOException if a file cannot be read; the message names the file and the cause
     static SSLContext context(PeerSettings settings, TimeSource time) throws IOException {
         List<Path> files = new ArrayList<>();
         Path certfile = settings.certfile();
@@ -53,7 +53,7 @@ final class ClientTls {
     private static TrustManager trust(PeerSettings settings) throws IOException {
         return switch (settings.verification()) {
             case NONE -> TlsManagers.lenient(null);
-            // Peers are often called by address.
+            // Members are often addressed by IP address, so the host name is not checked.
             case CHAIN -> TlsManagers.lenient(TlsManagers.trustManager(settings.cafile()));
             case FULL -> TlsManagers.trustManager(settings.cafile());
         };

@@ -6,13 +6,13 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A user name and a password for basic authentication. Never shown.
+/// A user name and password for basic authentication. The password is never displayed.
 public record Credentials(String user, String password) {
 
-    /// Reads `authentication: {username, password}` or its short form `auth: user:password`; null
-    /// when neither is there.
+    /// Parses `authentication: {username, password}` or its short form `auth: user:password`.
+    /// Returns null if neither is set.
     ///
-    /// @throws IllegalArgumentException when only half of it is there
+    /// @throws IllegalArgumentException if the user name or the password is missing
     public static @Nullable Credentials of(String sectionName, ConfigDocument section) {
         ConfigDocument given = section.section("authentication");
         Object user = given.at("username");
@@ -22,7 +22,7 @@ public record Credentials(String user, String password) {
         }
         if (user != null || password != null) {
             throw new IllegalArgumentException(
-                    sectionName + ".authentication: username and password are needed together");
+                    sectionName + ".authentication: both username and password are required");
         }
         Object both = section.at("auth");
         if (both == null) {
@@ -37,14 +37,14 @@ public record Credentials(String user, String password) {
                 both.toString().substring(0, colon), both.toString().substring(colon + 1));
     }
 
-    /// The value of an `Authorization` header.
+    /// Returns the value of the `Authorization` header.
     String header() {
         return "Basic "
                 + Base64.getEncoder()
                         .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Compares with what a client sent, in constant time.
+    /// Compares these credentials with an `Authorization` header in constant time.
     public boolean match(String header) {
         return MessageDigest.isEqual(
                 header().getBytes(StandardCharsets.UTF_8), header.getBytes(StandardCharsets.UTF_8));

@@ -2,18 +2,18 @@ package io.tamada.rest;
 
 import java.net.InetSocketAddress;
 
-/// A host and a port as configured.
+/// A configured host and port.
 ///
-/// @param host a name or an address without brackets; empty for all addresses of the machine
-/// @param port 0 lets the system choose
+/// @param host a name or an address without brackets; empty for all local addresses
+/// @param port the port; 0 lets the system choose one
 public record HostPort(String host, int port) {
 
     private static final int PORT_MAX = 65_535;
 
-    /// Reads `host:port`, `[v6]:port`, `*:port` or `:port`.
+    /// Parses `host:port`, `[v6]:port`, `*:port` or `:port`.
     ///
-    /// @param setting the name of the setting, for the message
-    /// @throws IllegalArgumentException for anything else
+    /// @param setting the setting name, for the error message
+    /// @throws IllegalArgumentException if the text has any other form
     public static HostPort parse(String setting, String text) {
         String trimmed = text.strip();
         int colon = trimmed.lastIndexOf(':');
@@ -33,7 +33,7 @@ public record HostPort(String host, int port) {
         return new HostPort(host.equals("*") ? "" : host, Integer.parseInt(digits));
     }
 
-    /// The address to bind to; resolves the name.
+    /// Resolves the host name and returns the address to bind to.
     public InetSocketAddress toBind() {
         return host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }

@@ -3,42 +3,43 @@ package io.tamada.rest;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The program that a member runs in, as far as its REST interface has to do with it.
+/// Callbacks from the REST API to the application that hosts the member.
 @FunctionalInterface
 public interface HostProgram {
 
-    /// Reads the configuration again. Must return within a few seconds.
+    /// Reloads the configuration. Must return within a few seconds.
     void reload();
 
-    /// Another group of a cluster that Citus spreads over several says what its leader is about to
-    /// do. Returns when this member is prepared for it, which may take as long as the event allows.
+    /// Handles a notification that another Citus group is changing its leader. Returns when this
+    /// member is prepared for the change, which can take as long as the event's timeout.
     ///
-    /// @param event as it came
+    /// @param event the request body as received
     default void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {}
 
-    /// The leader is about to stop its server. Returns when this member's connection poolers are
-    /// paused, or their timeout is over.
+    /// Pauses this member's connection poolers before the leader stops PostgreSQL. Returns when
+    /// they are paused or their timeout expires.
     ///
-    /// @return false when transactions are still running
+    /// @return false if transactions are still running
     default boolean pausePoolers(String leader) throws InterruptedException {
         return true;
     }
 
-    /// The leader's server runs again, or was not stopped.
+    /// Resumes the connection poolers once the leader's PostgreSQL is running again, or if it was
+    /// not stopped.
     default void resumePoolers() throws InterruptedException {}
 
-    /// Whether the installed PostgreSQL differs from the one that is running, as after a minor
-    /// upgrade.
+    /// Returns whether the installed PostgreSQL version differs from the running one, as after a
+    /// minor upgrade.
     default boolean isServerOutdated() {
         return false;
     }
 
-    /// How many records of the log wait to be written.
+    /// Returns the number of queued log records.
     default int logQueueSize() {
         return 0;
     }
 
-    /// How many records of the log were dropped since the start, because too many waited.
+    /// Returns the number of log records dropped since startup because the queue was full.
     default long logRecordsLost() {
         return 0;
     }

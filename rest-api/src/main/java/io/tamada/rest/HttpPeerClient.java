@@ -37,8 +37,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Asks peers over HTTP, all of them at the same time. An answer counts only when all of it arrived
-/// by the deadline.
+/// Sends HTTP requests to other members concurrently. A response is used only if it is complete by
+/// the deadline.
 public final class HttpPeerClient implements PeerClient, MemberRelay {
 
     private static final long BODY_BYTES_MAX = 1 << 20;
@@ -55,12 +55,15 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     private final ExecutorService threads;
     private final @Nullable String authorization;
 
-    /// @throws IOException when a certificate can't be read: which one, and why
+    /// Creates a client.
+    ///
+    /// @throws IOException if a certificate cannot be read; the message names the file and the
+    ///   cause
     public HttpPeerClient(PeerSettings settings) throws IOException {
         this(settings, new SystemTime());
     }
 
-    /// @param time says when to look whether certificates were renewed
+    /// @param time the clock that schedules checks for renewed certificates
     HttpPeerClient(PeerSettings settings, TimeSource time) throws IOException {
         this.time = time;
         nextWarmingNanos = new AtomicLong(time.nanos());
@@ -89,7 +92,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return consents("POST", PeerDocuments.ping(ping), peers, by);
     }
 
-    /// A Patroni takes no `PUT` here, so it gives no vote; a `POST` it would take for a primary's.
+    /// Uses `PUT`, which Patroni rejects, so a Patroni member does not vote. It would treat a
+    /// `POST` as a ping from a primary.
     @Override
     public Map<MemberName, Consent> votes(Candidacy candidacy, Collection<Peer> peers, Deadline by)
             throws InterruptedException {
@@ -147,11 +151,11 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         });
     }
 
-    /// Asks peers what time it is on their machines. Blocks until all have answered, at most until
-    /// the deadline.
+    /// Reads the wall clocks of other members. Blocks until all have responded or the deadline
+    /// passes.
     public Map<MemberName, PeerClock> clocks(Collection<Peer> peers, Deadline by)
             throws InterruptedException {
-        // Patroni answers `/liveness` without a date.
+        // Patroni's `/liveness` response has no Date header.
         return clocks(peers, "/health", by);
     }
 
@@ -166,7 +170,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                         response.headers()
                                 .firstValue("Date")
                                 .map(HttpPeerClient::clock)
-                                .orElse(new PeerClock.Silent("its answer bears no date")),
+                                .orElse(new PeerClock.Silent("the response has no Date header")),
                 PeerClock.Silent::new);
     }
 
@@ -175,7 +179,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             return new PeerClock.Shows(
                     ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
         } catch (DateTimeParseException e) {
-            return new PeerClock.Silent("its answer bears a date that can't be read");
+            return new PeerClock.Silent("the response has an invalid Date header");
         }
     }
 
@@ -218,22 +222,23 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return builder;
     }
 
-    /// Whether a lost connection is replaced by another one. The client itself does so for what it
-    /// knows to be harmless, which a POST isn't: one that meets a connection the peer has just
-    /// closed would be lost.
+    /// Whether a request is retried after a lost connection. The HTTP client retries only
+    /// idempotent requests, so a POST on a connection that the peer has just closed would otherwise
+    /// be lost.
     private enum Retry {
         NEVER,
         ONCE
     }
 
-    /// Sends to all, waits for each until the deadline, gives up what is still on its way then.
+    /// Sends a request to every peer, waits until the deadline, and cancels the requests still in
+    /// flight.
     private <T> Map<MemberName, T> all(
             Collection<Peer> peers,
             Deadline by,
             Retry retry,
             Function<Peer, HttpRequest.Builder> request,
             Function<HttpResponse<String>, T> read,
-            Function<String, T> silent)
+            Function<String, T> failure)
             throws InterruptedException {
         Queue<CompletableFuture<?>> exchanges = new ConcurrentLinkedQueue<>();
         Map<MemberName, CompletableFuture<HttpResponse<String>>> sent = new LinkedHashMap<>();
@@ -241,7 +246,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         try {
             for (Peer peer : peers) {
                 try {
-                    // Who has to be looked for keeps nobody else waiting.
+                    // A slow DNS lookup for one peer must not delay the others.
                     CompletableFuture<URI> found = UrlHost.askable(URI.create(peer.apiUrl()));
                     exchanges.add(found);
                     sent.put(
@@ -253,14 +258,12 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                             retry,
                                             exchanges)));
                 } catch (IllegalArgumentException e) {
-                    result.put(
-                            peer.name(),
-                            silent.apply("its address can't be used: " + peer.apiUrl()));
+                    result.put(peer.name(), failure.apply("invalid API URL: " + peer.apiUrl()));
                 }
             }
             for (Map.Entry<MemberName, CompletableFuture<HttpResponse<String>>> e :
                     sent.entrySet()) {
-                result.put(e.getKey(), outcome(e.getValue(), by, read, silent));
+                result.put(e.getKey(), outcome(e.getValue(), by, read, failure));
             }
             return result;
         } finally {
@@ -268,7 +271,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         }
     }
 
-    /// @param exchanges gets what has to be cancelled
+    /// @param exchanges receives the requests that must be cancelled
     private CompletableFuture<HttpResponse<String>> send(
             HttpRequest.Builder request,
             Deadline by,
@@ -300,21 +303,21 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             CompletableFuture<HttpResponse<String>> exchange,
             Deadline by,
             Function<HttpResponse<String>, T> read,
-            Function<String, T> silent)
+            Function<String, T> failure)
             throws InterruptedException {
         try {
             return read.apply(exchange.get(by.remaining().toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
-            return silent.apply("no answer in time");
+            return failure.apply("request timed out");
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return silent.apply(
+            return failure.apply(
                     cause.getClass().getSimpleName()
                             + (cause.getMessage() == null ? "" : ": " + cause.getMessage()));
         }
     }
 
-    /// Gives up what is on its way and frees the threads.
+    /// Cancels the requests in flight and stops the threads.
     @Override
     public void close() {
         client.close();

@@ -4,26 +4,26 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a request on to another member, as this member: with its credentials and certificates.
+/// Forwards a request to another member, using this member's credentials and certificates.
 ///
-/// A console that is served by one member commands the others this way, without their addresses
-/// having to be reachable from the browser.
+/// The web console uses this to control all members through one of them, so the browser does not
+/// need to reach the others.
 public interface MemberRelay {
 
-    /// Sends and waits for the whole answer, until the deadline.
+    /// Sends a request and waits for the complete response until the deadline.
     ///
     /// @param path replaces the path of the peer's URL
-    /// @param body JSON; null for none
+    /// @param body the JSON body; null for none
     Reply forward(Peer to, String method, String path, @Nullable String body, Deadline by)
             throws InterruptedException;
 
-    /// What came of it.
+    /// The result of a forwarded request.
     sealed interface Reply {
 
-        /// The member answered, whatever it said.
+        /// The member responded, with any status.
         record Answered(int status, String contentType, String text) implements Reply {}
 
-        /// Nobody knows whether it did what it was asked to.
+        /// The member did not respond. It may or may not have executed the request.
         record Silent(String problem) implements Reply {}
     }
 }

@@ -2,12 +2,12 @@ package io.tamada.rest;
 
 import java.time.Instant;
 
-/// What a peer's clock shows.
+/// The result of reading another member's clock.
 public sealed interface PeerClock {
 
-    /// The second in which its answer was made, on its own clock.
+    /// The time of the response on the member's clock, with a resolution of one second.
     record Shows(Instant at) implements PeerClock {}
 
-    /// It didn't answer in time, or without a date.
+    /// The member did not respond in time, or its response had no date.
     record Silent(String problem) implements PeerClock {}
 }

@@ -5,14 +5,15 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How this member shows itself to its peers, and what it asks of their certificates.
+/// How this member authenticates to other members and verifies their certificates.
 ///
-/// @param credentials null for none
-/// @param certfile this member's certificate as a client; null for none
-/// @param keyfile null when the key is in the certificate's file
-/// @param keyfilePassword null for a key that isn't encrypted
-/// @param cafile who signs the peers' certificates; null for the platform's list
-/// @param verification what of a peer's certificate is checked
+/// @param credentials the basic authentication credentials; null for none
+/// @param certfile the client certificate; null for none
+/// @param keyfile the private key; null if it is in the certificate file
+/// @param keyfilePassword the key's password; null if the key is not encrypted
+/// @param cafile the CA certificates used to verify other members; null for the platform's trust
+///   store
+/// @param verification how the certificates of other members are verified
 public record PeerSettings(
         @Nullable Credentials credentials,
         @Nullable Path certfile,
@@ -21,25 +22,26 @@ public record PeerSettings(
         @Nullable Path cafile,
         Verification verification) {
 
-    /// No credentials, no certificates.
+    /// Settings without credentials or certificates.
     public static final PeerSettings NONE =
             new PeerSettings(null, null, null, null, null, Verification.NONE);
 
     public enum Verification {
         NONE,
-        /// It must be signed by somebody we trust, whatever name it bears.
+        /// The certificate must be signed by a trusted CA. The host name is not checked.
         CHAIN,
-        /// It must also bear the name of the host that is called.
+        /// The certificate must also match the host name.
         FULL
     }
 
-    /// Reads the `ctl` section, with `restapi` for what it leaves out.
+    /// Parses the `ctl` section, falling back to `restapi` for unset values.
     ///
-    /// As other members do, peers' certificates are verified only where a client certificate is
-    /// configured, and then without their names; `ctl.verify_peers` (`none`, `chain`, `full`) says
-    /// it aloud.
+    /// By default, as in Patroni, peer certificates are verified only if a client certificate is
+    /// configured, and host names are not checked. `ctl.verify_peers` (`none`, `chain`, `full`)
+    /// sets the mode explicitly.
     ///
-    /// @throws IllegalArgumentException for a wrong value: its name, its value, what is allowed
+    /// @throws IllegalArgumentException if a value is invalid; the message gives the setting, its
+    ///   value and the valid values
     public static PeerSettings of(ConfigDocument ctl, ConfigDocument restapi) {
         Credentials own = Credentials.of("ctl", ctl);
         Path certfile = path(ctl, "certfile");

@@ -3,13 +3,13 @@ package io.tamada.rest;
 import java.lang.module.ModuleDescriptor;
 import org.jspecify.annotations.Nullable;
 
-/// What this software calls itself.
+/// The product's version numbers.
 public final class ProductVersion {
 
-    /// The Patroni version whose interface is spoken; what tools that expect Patroni are told.
+    /// The Patroni version whose API is implemented. It is reported to tools that expect Patroni.
     public static final String COMPATIBLE = "4.1.4";
 
-    /// Our own version; `dev` when run from a build folder.
+    /// The Tamada version; `dev` when run from a build directory.
     public static final String OWN = own();
 
     private ProductVersion() {}
@@ -23,7 +23,7 @@ public final class ProductVersion {
         return descriptor == null ? "dev" : descriptor.rawVersion().orElse("dev");
     }
 
-    /// A dotted version as one number, two digits for each part: `4.1.4` becomes `040104`.
+    /// Converts a dotted version to a number with two digits per part: `4.1.4` becomes `040104`.
     public static String padded(@Nullable String dotted) {
         StringBuilder out = new StringBuilder();
         for (String part : String.valueOf(dotted).split("\\.", -1)) {

@@ -22,11 +22,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Serves a member's REST interface until it is closed.
+/// Serves a member's REST API until it is closed.
 ///
-/// Reads are answered from the member's published snapshot, never from the store, from PostgreSQL
-/// or by waiting for the engine. Commands go through the store or are handed to the engine, each
-/// with a bounded wait.
+/// Reads are served from the member's published snapshot. They do not query the DCS or PostgreSQL,
+/// or wait for the engine. Commands are written to the DCS or passed to the engine, each with a
+/// timeout.
 public final class RestServer implements AutoCloseable {
 
     private static final Logger LOG = System.getLogger(RestServer.class.getName());
@@ -35,7 +35,7 @@ public final class RestServer implements AutoCloseable {
     private final Routes routes;
     private final ExecutorService lookUps;
     private final HostNames names;
-    private final AuthRateLimiter guesses;
+    private final AuthRateLimiter rateLimiter;
     private volatile HttpTransport transport;
     private RestSettings settings;
     private Authorization authorization;
@@ -48,30 +48,30 @@ public final class RestServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("rest-names-", 0).factory());
         this.names = new HostNames(node.time(), lookUps);
-        this.guesses = new AuthRateLimiter(node.time());
+        this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);
         this.authorization = authorization(settings);
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
         this.transport = listen(settings, tls, authorization);
     }
 
-    /// Binds the address and begins to answer.
+    /// Binds the address and starts serving requests.
     ///
-    /// @param program what it runs in, which `POST /reload` makes read its configuration again
-    /// @throws IOException when the address can't be bound or a certificate can't be read: the
-    ///   message says which
+    /// @param program the host application; `POST /reload` makes it reload its configuration
+    /// @throws IOException if the address cannot be bound or a certificate cannot be read; the
+    ///   message gives the cause
     public static RestServer start(RestSettings settings, HaNode node, HostProgram program)
             throws IOException {
         return new RestServer(settings, node, program);
     }
 
     private Authorization authorization(RestSettings with) {
-        Authorization result = new Authorization(with, names, guesses);
+        Authorization result = new Authorization(with, names, rateLimiter);
         result.problems().forEach(problem -> LOG.log(Level.WARNING, problem));
         return result;
     }
 
-    /// @param by who may do what there
+    /// @param by the access rules for this listener
     private HttpTransport listen(RestSettings with, @Nullable ServerTls through, Authorization by)
             throws IOException {
         RestSettings.Tls secure = with.tls();
@@ -88,27 +88,27 @@ public final class RestServer implements AutoCloseable {
                     request -> answer(request, by));
         } catch (SocketException e) {
             throw new IOException(
-                    "restapi.listen: can't listen on " + with.listen() + ": " + e.getMessage(), e);
+                    "restapi.listen: cannot listen on " + with.listen() + ": " + e.getMessage(), e);
         } catch (UnresolvedAddressException e) {
             throw new IOException(
-                    "restapi.listen: can't listen on "
+                    "restapi.listen: cannot listen on "
                             + with.listen()
                             + ": the name does not resolve",
                     e);
         }
     }
 
-    /// Uses other settings from now on, and certificates as they are on disk now. The listener is
-    /// replaced only where address, port or TLS settings changed; requests that run get a moment to
-    /// end. May take a second then: not to be called from a request.
+    /// Applies new settings and reloads the certificates from disk. The listener is replaced only
+    /// if the address, port, backlog or TLS settings changed. Requests in progress then get up to a
+    /// second to finish, so do not call this method from a request handler.
     ///
-    /// @throws IOException as [#start]; the former settings stay in use
+    /// @throws IOException as for [#start]; the previous settings remain in use
     public synchronized void reload(RestSettings next) throws IOException {
         ServerTls nextTls = tls;
         if (!Objects.equals(next.tls(), settings.tls())) {
             nextTls = next.tls() == null ? null : new ServerTls(next.tls(), node.time());
         } else if (nextTls != null) {
-            nextTls.readAgain();
+            nextTls.reload();
         }
         Authorization nextAuthorization = authorization(next);
         HttpTransport former = transport;
@@ -118,9 +118,10 @@ public final class RestServer implements AutoCloseable {
         } else if (!next.listen().equals(settings.listen())
                 || !Objects.equals(next.tls(), settings.tls())
                 || next.backlog() != settings.backlog()) {
-            // Of two addresses with one port, one may stand for all: only one can be listened on.
+            // With the same port, one of the addresses may be a wildcard, so both cannot be bound
+            // at once.
             former.close();
-            transport = instead(next, nextTls, nextAuthorization);
+            transport = replaceListener(next, nextTls, nextAuthorization);
         } else {
             former.use(next, request -> answer(request, nextAuthorization));
         }
@@ -129,8 +130,8 @@ public final class RestServer implements AutoCloseable {
         settings = next;
     }
 
-    /// Listens in the place of a listener that is closed; where that can't be, as before.
-    private HttpTransport instead(
+    /// Replaces a closed listener. If that fails, listens with the previous settings again.
+    private HttpTransport replaceListener(
             RestSettings next, @Nullable ServerTls nextTls, Authorization nextAuthorization)
             throws IOException {
         try {
@@ -141,7 +142,8 @@ public final class RestServer implements AutoCloseable {
         }
     }
 
-    /// Where it listens, with the port that the system chose if the configured one is 0.
+    /// Returns the listen address. If the configured port is 0, it has the port that the system
+    /// chose.
     public InetSocketAddress address() {
         return transport.address();
     }
@@ -154,22 +156,23 @@ public final class RestServer implements AutoCloseable {
                 case Routes.Match.Found(Routes.Route route) ->
                         probed(request, guarded(route, request, by));
                 case Routes.Match.WrongMethod(String allowed) ->
-                        Response.text(405, "Only " + allowed + " is possible here")
+                        Response.text(405, "Method not allowed; use " + allowed)
                                 .with("Allow", allowed);
-                case Routes.Match.Nothing() -> Response.text(404, "There is nothing here");
+                case Routes.Match.Nothing() -> Response.text(404, "Not found");
             };
         } catch (InterruptedException e) {
-            return Response.text(503, "this member is stopping");
+            return Response.text(503, "this member is shutting down");
         } catch (RuntimeException | Error e) {
             return Response.failed(request, e);
         }
     }
 
-    /// The status is for everybody; the document is not where reads are guarded.
+    /// The status code is public. The body is omitted if reads require authentication and the
+    /// client has none.
     private Response health(HealthCheck check, Request request, Authorization by)
             throws InterruptedException {
         Response response = routes.health(check, request);
-        return by.refusal(Authorization.Guard.SHOWS_INSIDES, request, node.status().view()) == null
+        return by.refusal(Authorization.Guard.READS_DETAILS, request, node.status().view()) == null
                 ? response
                 : response.withoutBody();
     }
@@ -184,7 +187,7 @@ public final class RestServer implements AutoCloseable {
         return Routes.isProbe(request.method()) ? response.withoutBody() : response;
     }
 
-    /// Stops listening; running requests get a moment to end.
+    /// Stops listening. Requests in progress get up to a second to finish.
     @Override
     public synchronized void close() {
         transport.close();

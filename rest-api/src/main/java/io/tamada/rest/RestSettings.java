@@ -13,22 +13,23 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The `restapi` section, understood.
+/// The parsed `restapi` section.
 ///
-/// @param listen where to accept connections
-/// @param connectAddress where others reach this member
-/// @param credentials what state-changing requests need; null for nothing
-/// @param tls null for plain HTTP
-/// @param allowlist hosts, addresses and networks that may change state; with an empty list
-///   everybody may
-/// @param allowlistIncludeMembers the addresses of the cluster's members count as listed
-/// @param authenticateReads what shows the cluster's insides needs the credentials, too
-/// @param extraHeaders added to every answer that has headers
-/// @param serverTokens how much the `Server` header tells
-/// @param backlog connections that wait to be accepted
-/// @param limits what a client may use
-/// @param trustedOrigins web sites whose pages may command this member beside its own console, such
-///   as `https://tamada.example.com`
+/// @param listen the address on which to accept connections
+/// @param connectAddress the address at which other members reach this member
+/// @param credentials the credentials required for requests that change state; null for none
+/// @param tls the TLS settings; null for plain HTTP
+/// @param allowlist the hosts, addresses and networks that may change state; an empty list allows
+///   all
+/// @param allowlistIncludeMembers whether the addresses of cluster members are added to the
+///   allowlist
+/// @param authenticateReads whether requests that read cluster details also require authentication
+/// @param extraHeaders the headers added to every response
+/// @param serverTokens the level of detail in the `Server` header
+/// @param backlog the maximum number of connections waiting to be accepted
+/// @param limits the limits on requests
+/// @param trustedOrigins the browser origins that may change state in addition to the member's own
+///   console, such as `https://tamada.example.com`
 public record RestSettings(
         HostPort listen,
         HostPort connectAddress,
@@ -45,8 +46,8 @@ public record RestSettings(
 
     private static final String SECTION = "restapi";
 
-    /// When this many wait already, the next one tries again after a second: five, as Patroni has
-    /// it, are reached by any burst of health checks.
+    /// When the backlog is full, a client retries only after a second. Any burst of health checks
+    /// fills Patroni's backlog of five.
     private static final int BACKLOG_DEFAULT = 1024;
 
     private static final int BACKLOG_MAX = 4096;
@@ -74,16 +75,18 @@ public record RestSettings(
 
     public enum VerifyClient {
         NONE,
-        /// A certificate is asked for, and needed only to change state.
+        /// A client certificate is requested, but required only for requests that change state.
         OPTIONAL,
-        /// Nobody without a certificate gets through the handshake.
+        /// The TLS handshake fails without a client certificate.
         REQUIRED
     }
 
-    /// @param keyfile null when the key is in the certificate's file
-    /// @param keyfilePassword null for a key that isn't encrypted
-    /// @param cafile who signs clients' certificates; null to trust none
-    /// @param ciphers Java's names of cipher suites; empty for the platform's choice
+    /// The server's TLS settings.
+    ///
+    /// @param keyfile the private key; null if it is in the certificate file
+    /// @param keyfilePassword the key's password; null if the key is not encrypted
+    /// @param cafile the CA certificates used to verify clients; null to trust none
+    /// @param ciphers the Java names of the cipher suites; empty for the platform default
     public record Tls(
             Path certfile,
             @Nullable Path keyfile,
@@ -102,13 +105,15 @@ public record RestSettings(
         }
     }
 
-    /// @param bodyBytesMax longest request body
-    /// @param transferSecondsMax longest time to receive a request, and to send an answer
+    /// Limits on requests.
+    ///
+    /// @param bodyBytesMax the maximum size of a request body
+    /// @param transferSecondsMax the maximum time to receive a request or to send a response
     public record Limits(int bodyBytesMax, int transferSecondsMax) {
         public static final Limits DEFAULT = new Limits(1 << 20, 10);
     }
 
-    /// A plain HTTP server on this address, for anybody.
+    /// Returns settings for plain HTTP on this address, without access restrictions.
     public static RestSettings on(HostPort listen) {
         return new RestSettings(
                 listen,
@@ -125,20 +130,19 @@ public record RestSettings(
                 Set.of());
     }
 
-    /// Where peers ask this member: what it publishes as `api_url`.
+    /// Returns the URL that this member publishes as `api_url` for other members.
     public String apiUrl() {
         return (tls == null ? "http://" : "https://") + connectAddress + "/patroni";
     }
 
-    /// Reads the section.
+    /// Parses the section.
     ///
-    /// @throws IllegalArgumentException for a setting that is missing or wrong: its name, its
-    ///   value, what is allowed
+    /// @throws IllegalArgumentException if a setting is missing or invalid; the message gives the
+    ///   setting, its value and the valid values
     public static RestSettings of(ConfigDocument section) {
         Object listen = section.at("listen");
         if (listen == null) {
-            throw new IllegalArgumentException(
-                    "restapi.listen: is missing; must be of the form host:port");
+            throw new IllegalArgumentException("restapi.listen: is not set; expected host:port");
         }
         HostPort address = HostPort.parse("restapi.listen", listen.toString());
         Object connect = section.at("connect_address");
@@ -158,7 +162,7 @@ public record RestSettings(
                 origins(section));
     }
 
-    /// Without a port it is that of the URL's scheme.
+    /// The port defaults to that of the URL scheme.
     private static HostPort connectAddress(String text, boolean tls) {
         boolean hostOnly = text.matches("[^:\\s]+|\\[.*]");
         return HostPort.parse(
@@ -171,8 +175,7 @@ public record RestSettings(
                 && Credentials.of(SECTION, section) == null
                 && (tls == null || tls.verifyClient() == VerifyClient.NONE)) {
             throw new IllegalArgumentException(
-                    "restapi.authenticate_reads: true needs restapi.authentication or"
-                            + " restapi.verify_client: there is nothing to tell readers by");
+                    "restapi.authenticate_reads: requires restapi.authentication or restapi.verify_client; set one of them");
         }
         return wanted;
     }
@@ -200,10 +203,7 @@ public record RestSettings(
         }
         List<String> suites = CipherSuites.selected(raw.toString());
         if (suites.isEmpty()) {
-            throw wrong(
-                    "ciphers",
-                    raw,
-                    "a list of cipher suites as OpenSSL reads it, for example HIGH:!aNULL");
+            throw wrong("ciphers", raw, "an OpenSSL cipher list, for example HIGH:!aNULL");
         }
         return suites;
     }
@@ -249,7 +249,7 @@ public record RestSettings(
                             throw wrong(
                                     key + "." + name,
                                     text,
-                                    "a header of printable ASCII characters in one line");
+                                    "a single-line header of printable ASCII characters");
                         }
                         result.put(name, text);
                     });

@@ -1,4 +1,4 @@
-/// The REST interface: [RestServer] answers, [HttpPeerClient] asks.
+/// The REST API: [RestServer] serves it, and [HttpPeerClient] calls it on other members.
 @NullMarked
 package io.tamada.rest;
 

@@ -195,7 +195,7 @@ class AuthorityTest {
             assertThat(RawHttp.get(server.address(), "/console/").status()).isEqualTo(200);
         }
         assertThatThrownBy(() -> settings(Map.of("authenticate_reads", true)))
-                .hasMessageStartingWith("restapi.authenticate_reads: true needs ");
+                .hasMessageStartingWith("restapi.authenticate_reads: requires ");
     }
 
     @Test

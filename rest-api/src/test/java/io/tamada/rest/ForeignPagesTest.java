@@ -91,8 +91,7 @@ class ForeignPagesTest {
                     assertThat(answer.status()).as(route.method() + " " + path).isEqualTo(403);
                     assertThat(answer.body())
                             .isEqualTo(
-                                    "A page of http://evil.example may not command this member:"
-                                            + " list its origin in restapi.trusted_origins if it may");
+                                    "Cross-origin request from http://evil.example rejected; to allow it, add the origin to restapi.trusted_origins");
                 }
             }
             assertThat(send(server, "GET /patroni", foreign).status()).isEqualTo(200);

@@ -150,7 +150,7 @@ class HttpPeerClientTest {
         Candidacy candidacy = new Candidacy(PG0, Duration.ofSeconds(30));
         node.failsafeReply = new HaNode.FailsafeReply.Bound("it lets pg2 go on");
         assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG1))
-                .isEqualTo(new Consent.Denied("answered 409 it lets pg2 go on"));
+                .isEqualTo(new Consent.Denied("responded with 409 it lets pg2 go on"));
         node.failsafeReply = new HaNode.FailsafeReply.Accepted(null);
         assertThat(client.votes(candidacy, peers, in(Duration.ofSeconds(20))).get(PG1))
                 .isEqualTo(new Consent.Accepted(null));

@@ -305,7 +305,7 @@ class RestServerTest {
         Answer answer = RawHttp.send(address, "PATCH", "/config", patch);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body())
-                .startsWith("Nothing was changed: members could not use it as written. " + reason);
+                .startsWith("Invalid configuration; nothing was changed. " + reason);
         assertThat(RawHttp.send(address, "PUT", "/config", patch).status()).isEqualTo(400);
         assertThat(view()).isEqualTo(before);
     }
@@ -432,7 +432,8 @@ class RestServerTest {
         node.store = node.keys.dcs(PG0, TTL, node.time.jumping(), forgetful);
         Answer answer = post("/switchover", "{\"leader\": \"pg0\"}");
         assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.body()).startsWith("The store did not answer, so nobody knows yet");
+        assertThat(answer.body())
+                .startsWith("The DCS did not respond; the change may or may not have been applied");
         assertThat(view().failover()).isNotNull();
     }
 
@@ -551,7 +552,7 @@ class RestServerTest {
                 "NOTHING_SCHEDULED | 404 | no restarts are scheduled",
                 "NO_LEADER | 503 | Cluster has no leader, can not reinitialize",
                 "IS_LEADER | 503 | I am the leader, can not reinitialize",
-                "STOPPING | 503 | this member is stopping",
+                "STOPPING | 503 | this member is shutting down",
             })
     void refusalsHaveTheirTexts(Reason reason, int status, String text) throws Exception {
         node.engine = _ -> CompletableFuture.completedFuture(new Outcome.Refused(reason, ""));
@@ -711,7 +712,7 @@ class RestServerTest {
         assertThatThrownBy(() -> RestServer.start(same, node, () -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(
-                        "restapi.listen: can't listen on 127.0.0.1:" + address.getPort() + ": ");
+                        "restapi.listen: cannot listen on 127.0.0.1:" + address.getPort() + ": ");
     }
 
     @Test

@@ -65,19 +65,19 @@ class RestSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | restapi.listen: is missing",
+                "{} | restapi.listen: is not set",
                 "{\"listen\": \"8008\"} | restapi.listen: '8008' is not of the form host:port",
                 "{\"listen\": \"x:99999\"} | restapi.listen: 'x:99999' is not",
                 "{\"listen\": \"x:1\", \"connect_address\": \"y:z\"} | restapi.connect_address: 'y:z' is not",
                 "{\"listen\": \"x:1\", \"verify_client\": \"maybe\"} | restapi.verify_client: 'maybe' is not none, optional or required",
-                "{\"listen\": \"x:1\", \"certfile\": \"c\", \"ciphers\": \"strong\"} | restapi.ciphers: 'strong' is not a list of cipher suites",
+                "{\"listen\": \"x:1\", \"certfile\": \"c\", \"ciphers\": \"strong\"} | restapi.ciphers: 'strong' is not an OpenSSL cipher list",
                 "{\"listen\": \"x:1\", \"server_tokens\": \"all\"} | restapi.server_tokens: 'all' is not",
                 "{\"listen\": \"x:1\", \"allowlist\": 5} | restapi.allowlist: '5' is not a list",
                 "{\"listen\": \"x:1\", \"request_queue_size\": 5000} | restapi.request_queue_size: '5000' is not a number from 0 to 4096",
                 "{\"listen\": \"x:1\", \"trusted_origins\": [\"https://x/console\"]} | restapi.trusted_origins: 'https://x/console' is not a list of origins such as https",
                 "{\"listen\": \"x:1\", \"trusted_origins\": \"*\"} | restapi.trusted_origins: '*' is not",
-                "{\"listen\": \"x:1\", \"http_extra_headers\": {\"a b\": 1}} | restapi.http_extra_headers.a b: '1' is not a header",
-                "{\"listen\": \"x:1\", \"authentication\": {\"username\": \"u\"}} | restapi.authentication: username and password",
+                "{\"listen\": \"x:1\", \"http_extra_headers\": {\"a b\": 1}} | restapi.http_extra_headers.a b: '1' is not a single-line header",
+                "{\"listen\": \"x:1\", \"authentication\": {\"username\": \"u\"}} | restapi.authentication: both username and password",
                 "{\"listen\": \"x:1\", \"auth\": \"u\"} | restapi.auth: must be of the form user:password",
             })
     void wrongValuesAreNamed(String json, String message) {

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who is listed in `restapi.allowlist`: addresses and networks, and names, which are looked up
-/// again as time goes by.
+/// The entries of `restapi.allowlist`: addresses, networks, and host names, which are resolved
+/// periodically.
 public final class Allowlist {
 
     private final Networks networks;
@@ -25,7 +25,7 @@ public final class Allowlist {
                 found.add(
                         "restapi.allowlist: '"
                                 + entry
-                                + "' is not a network of the form 10.0.0.0/8; nobody is let in for it");
+                                + "' is not a network of the form 10.0.0.0/8; the entry matches no client");
             } else {
                 others.add(entry);
             }
@@ -36,7 +36,7 @@ public final class Allowlist {
         this.problems = List.copyOf(found);
     }
 
-    /// Sentences about entries that let nobody in.
+    /// Returns a message for each invalid entry.
     public List<String> problems() {
         return problems;
     }

@@ -6,38 +6,38 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Bounds how many passwords can be tried from one address: so many at once, and then two a second.
+/// Limits failed password attempts per client address: an initial burst, then two per second.
 public final class AuthRateLimiter {
 
-    private static final long EACH_NANOS = Duration.ofMillis(500).toNanos();
-    private static final int AT_ONCE = 100;
+    private static final long INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final int BURST = 100;
 
-    /// More addresses than this are not kept apart from one another for long.
+    /// Above this many tracked addresses, those with few failures are evicted.
     private static final int ADDRESSES_MAX = 10_000;
 
     private final TimeSource time;
 
-    /// When the wrong guesses of an address are forgotten, if there are no more.
-    private final Map<InetAddress, Long> forgotten = new ConcurrentHashMap<>();
+    /// The time at which each address's failed attempts expire, if no more follow.
+    private final Map<InetAddress, Long> expiries = new ConcurrentHashMap<>();
 
     public AuthRateLimiter(TimeSource time) {
         this.time = time;
     }
 
-    /// True when this address has to wait before it may try again.
-    boolean areUsedUp(InetAddress address) {
-        Long until = forgotten.get(address);
-        return until != null && until - time.nanos() > AT_ONCE * EACH_NANOS;
+    /// Returns true if this address must wait before its next attempt.
+    boolean isLimited(InetAddress address) {
+        Long until = expiries.get(address);
+        return until != null && until - time.nanos() > BURST * INTERVAL_NANOS;
     }
 
-    void wrong(InetAddress address) {
+    void recordFailure(InetAddress address) {
         long now = time.nanos();
-        if (forgotten.size() >= ADDRESSES_MAX) {
-            forgotten.values().removeIf(until -> until - now <= AT_ONCE / 2 * EACH_NANOS);
+        if (expiries.size() >= ADDRESSES_MAX) {
+            expiries.values().removeIf(until -> until - now <= BURST / 2 * INTERVAL_NANOS);
         }
-        forgotten.merge(
+        expiries.merge(
                 address,
-                now + EACH_NANOS,
-                (until, _) -> Math.max(until - now, 0) + now + EACH_NANOS);
+                now + INTERVAL_NANOS,
+                (until, _) -> Math.max(until - now, 0) + now + INTERVAL_NANOS);
     }
 }

@@ -8,54 +8,53 @@ import io.tamada.rest.http.Response;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who may change state: by the page in a browser, by source address, by client certificate, by
-/// user and password, in this order.
+/// Authorizes requests. Checks the browser origin, source address, client certificate and password,
+/// in that order.
 public final class Authorization {
 
-    /// How a path is guarded.
+    /// The access level of a route.
     public enum Guard {
-        /// Everybody may.
+        /// No restrictions.
         OPEN,
-        /// Shows what the cluster is made of: everybody may see it, unless `authenticate_reads` is
-        /// on.
-        SHOWS_INSIDES,
+        /// Reads cluster details. Unrestricted unless `authenticate_reads` is on.
+        READS_DETAILS,
         CHANGES_STATE,
-        /// Members ask each other while the store is silent: an allowlist that consists of members
-        /// alone can't be relied on then.
-        MEMBERS_IN_NEED
+        /// Failsafe requests between members. The DCS is unreachable then, so an allowlist that
+        /// consists only of members is unreliable.
+        FAILSAFE
     }
 
     private final RestSettings settings;
     private final Allowlist allowed;
     private final MemberAddresses members;
-    private final OriginValidator pages;
-    private final AuthRateLimiter guesses;
+    private final OriginValidator origins;
+    private final AuthRateLimiter rateLimiter;
 
-    /// @param guesses those that were made under earlier settings count as well
-    public Authorization(RestSettings settings, HostNames names, AuthRateLimiter guesses) {
+    /// @param rateLimiter shared across reloads, so that earlier failed attempts still count
+    public Authorization(RestSettings settings, HostNames names, AuthRateLimiter rateLimiter) {
         this.settings = settings;
         this.members = new MemberAddresses(names);
         this.allowed = new Allowlist(settings.allowlist(), names);
-        this.pages = new OriginValidator(settings);
-        this.guesses = guesses;
+        this.origins = new OriginValidator(settings);
+        this.rateLimiter = rateLimiter;
     }
 
-    /// Sentences about settings that could not be used.
+    /// Returns a message for each setting that could not be used.
     public List<String> problems() {
         return allowed.problems();
     }
 
-    /// The refusal; null when the request may pass.
+    /// Returns the error response, or null if the request is allowed.
     ///
-    /// @param view what the store last said, however long ago
+    /// @param view the last cluster state read from the DCS, regardless of its age
     public @Nullable Response refusal(Guard guard, Request request, @Nullable ClusterView view)
             throws InterruptedException {
         if (guard == Guard.OPEN
-                || (guard == Guard.SHOWS_INSIDES && !settings.authenticateReads())) {
+                || (guard == Guard.READS_DETAILS && !settings.authenticateReads())) {
             return null;
         }
-        if (guard != Guard.SHOWS_INSIDES) {
-            Response refusal = pages.refusal(request.page());
+        if (guard != Guard.READS_DETAILS) {
+            Response refusal = origins.refusal(request.page());
             if (refusal != null) {
                 return refusal;
             }
@@ -79,30 +78,31 @@ public final class Authorization {
         if (request.authorization() == null) {
             return unauthorized("no auth header received");
         }
-        if (guesses.areUsedUp(request.remote()) && !isMemberInNeed(guard, request, view)) {
-            return Response.text(429, "too many wrong passwords from this address")
+        if (rateLimiter.isLimited(request.remote())
+                && !isFailsafeFromMember(guard, request, view)) {
+            return Response.text(
+                            429,
+                            "too many failed authentication attempts from this address; try again later")
                     .with("Retry-After", "1");
         }
         if (wanted.match(request.authorization())) {
             return null;
         }
-        guesses.wrong(request.remote());
+        rateLimiter.recordFailure(request.remote());
         return unauthorized("not authenticated");
     }
 
-    /// Whoever tries passwords on a member's host must not keep that member from being heard.
-    private boolean isMemberInNeed(Guard guard, Request request, @Nullable ClusterView view)
+    /// Password guessing from a member's host must not block that member's failsafe requests.
+    private boolean isFailsafeFromMember(Guard guard, Request request, @Nullable ClusterView view)
             throws InterruptedException {
-        return guard == Guard.MEMBERS_IN_NEED
-                && view != null
-                && members.contain(request.remote(), view);
+        return guard == Guard.FAILSAFE && view != null && members.contain(request.remote(), view);
     }
 
     private boolean isFromAllowedAddress(Guard guard, Request request, @Nullable ClusterView view)
             throws InterruptedException {
         boolean byMembers = settings.allowlistIncludeMembers();
         boolean unrestricted =
-                settings.allowlist().isEmpty() && (!byMembers || guard == Guard.MEMBERS_IN_NEED);
+                settings.allowlist().isEmpty() && (!byMembers || guard == Guard.FAILSAFE);
         return unrestricted
                 || allowed.contains(request.remote())
                 || (byMembers && view != null && members.contain(request.remote(), view));

@@ -13,30 +13,30 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Looks names up again once in a while: their addresses may change while the agent runs. A slow
-/// name server delays nobody for long, and while none answers a host keeps the addresses it had:
-/// members need each other most when the network has faults.
+/// A DNS cache that resolves names again periodically, because addresses can change while the agent
+/// runs. Lookups have a short timeout. While DNS is unavailable, a host keeps its last known
+/// addresses: members must be able to communicate during network faults.
 public final class HostNames {
 
-    private static final Duration REMEMBERED = Duration.ofSeconds(60);
-    private static final Duration BELIEVED = Duration.ofDays(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(60);
+    private static final Duration STALE_MAX = Duration.ofDays(1);
     private static final Duration LOOK_UP_MAX = Duration.ofSeconds(2);
 
-    /// @param answeredNanos when the name server said so
-    /// @param askedNanos when it was last asked, maybe in vain
+    /// @param answeredNanos the time of the last successful lookup
+    /// @param askedNanos the time of the last lookup attempt
     private record Known(List<InetAddress> addresses, long answeredNanos, long askedNanos) {}
 
     private final TimeSource time;
     private final Executor threads;
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
 
-    /// @param threads runs look-ups, which can't be interrupted
+    /// @param threads runs the lookups, which cannot be interrupted
     public HostNames(TimeSource time, Executor threads) {
         this.time = time;
         this.threads = threads;
     }
 
-    /// The addresses of a host by the last answer; none when there was none in time.
+    /// Returns the last known addresses of a host, or an empty list if no lookup succeeded in time.
     ///
     /// @param host a name or a literal address
     public List<InetAddress> of(String host) throws InterruptedException {
@@ -45,8 +45,8 @@ public final class HostNames {
             return List.of(literal);
         }
         Known known = byName.get(host);
-        if (known == null || isOver(known.askedNanos(), REMEMBERED)) {
-            byName.values().removeIf(other -> isOver(other.answeredNanos(), BELIEVED));
+        if (known == null || isOver(known.askedNanos(), REFRESH_INTERVAL)) {
+            byName.values().removeIf(other -> isOver(other.answeredNanos(), STALE_MAX));
             List<InetAddress> answer = lookUp(host);
             long now = time.nanos();
             Known before = byName.get(host);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// From which addresses the cluster's members call.
+/// Resolves the source addresses of the cluster members.
 final class MemberAddresses {
 
     private final HostNames names;
@@ -18,7 +18,7 @@ final class MemberAddresses {
         this.names = names;
     }
 
-    /// True when a member that the view lists has this address.
+    /// Returns true if a member in the view has this address.
     boolean contain(InetAddress address, ClusterView view) throws InterruptedException {
         List<String> hosts =
                 Stream.concat(

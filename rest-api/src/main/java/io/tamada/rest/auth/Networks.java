@@ -36,7 +36,7 @@ record Networks(List<Network> all) {
         return all.stream().anyMatch(network -> network.contains(address));
     }
 
-    /// An address or a network in CIDR form; null when it is neither.
+    /// Parses an address or a network in CIDR notation. Returns null for anything else.
     static @Nullable Network literal(String text) {
         int slash = text.indexOf('/');
         InetAddress base = address(slash < 0 ? text : text.substring(0, slash));
@@ -52,7 +52,7 @@ record Networks(List<Network> all) {
         return bits > bitsMax ? null : new Network(base, bits);
     }
 
-    /// A literal address; null for a name, which is not looked up.
+    /// Parses a literal address. Returns null for a host name, without resolving it.
     static @Nullable InetAddress address(String text) {
         try {
             return InetAddress.ofLiteral(text);

@@ -8,12 +8,11 @@ import java.net.URI;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Which pages in a browser may command this member: the console, and those of
-/// `restapi.trusted_origins`.
+/// Prevents cross-site request forgery: only the console and the origins in
+/// `restapi.trusted_origins` may change state from a browser.
 ///
-/// Any page that an operator opens can make the browser send requests, from inside the network and
-/// with passwords and certificates that the browser remembers. Only the browser knows which page it
-/// was.
+/// Any page that an operator opens can make the browser send requests from inside the network, with
+/// the browser's stored passwords and certificates. Only the browser's headers identify that page.
 final class OriginValidator {
 
     private final RestSettings settings;
@@ -22,20 +21,21 @@ final class OriginValidator {
         this.settings = settings;
     }
 
-    /// The refusal; null when the request comes from no page, or from one that may.
+    /// Returns the error response, or null if the request is not from a browser or its origin is
+    /// allowed.
     @Nullable Response refusal(Page page) {
         String origin = page.origin();
-        if (mayCommand(page.site(), origin, page.host())) {
+        if (isAllowed(page.site(), origin, page.host())) {
             return null;
         }
         return Response.text(
                 403,
-                "A page of "
+                "Cross-origin request from "
                         + (origin == null || origin.equals("null") ? "another site" : origin)
-                        + " may not command this member: list its origin in restapi.trusted_origins if it may");
+                        + " rejected; to allow it, add the origin to restapi.trusted_origins");
     }
 
-    private boolean mayCommand(
+    private boolean isAllowed(
             @Nullable String site, @Nullable String origin, @Nullable String host) {
         if (origin != null && settings.trustedOrigins().contains(origin.toLowerCase(Locale.ROOT))) {
             return true;
@@ -43,13 +43,12 @@ final class OriginValidator {
         if (site != null) {
             return site.equals("same-origin") || site.equals("none");
         }
-        return origin == null || isFromHere(origin, host);
+        return origin == null || isSameOrigin(origin, host);
     }
 
-    /// A page from the very host that is asked is the console, unless that host is a name somebody
-    /// else has pointed here. Such a page knows no password, and over TLS the certificate gives it
-    /// away.
-    private boolean isFromHere(String origin, @Nullable String host) {
+    /// A page from the requested host is the console, except in a DNS rebinding attack. Such a page
+    /// does not have the password, and over TLS it fails the certificate check.
+    private boolean isSameOrigin(String origin, @Nullable String host) {
         URI from;
         try {
             from = URI.create(origin);
@@ -64,7 +63,7 @@ final class OriginValidator {
                         || isOwn(place.host()));
     }
 
-    /// Names without a dot and addresses are not to be had in the public name service.
+    /// IP addresses and names without a dot cannot be registered in public DNS.
     private boolean isOwn(String name) {
         return name.indexOf('.') < 0
                 || Networks.address(name) != null

@@ -1,4 +1,4 @@
-/// Who may send which request.
+/// Authentication and authorization of requests.
 @NullMarked
 package io.tamada.rest.auth;
 

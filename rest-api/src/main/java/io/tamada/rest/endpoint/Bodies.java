@@ -7,7 +7,7 @@ import io.tamada.rest.http.Response;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Request bodies: JSON objects of a bounded size.
+/// Parses request bodies: JSON objects of limited size.
 final class Bodies {
 
     private Bodies() {}
@@ -18,12 +18,12 @@ final class Bodies {
         record Bad(Response answer) implements Body {}
     }
 
-    /// A body that has to be there and has to say something.
+    /// Reads a body that must be a non-empty JSON object.
     static Body required(Request request, int bytesMax) {
         return read(request, bytesMax, false);
     }
 
-    /// A body that may be missing or empty, which is the same as `{}`.
+    /// Reads an optional body. A missing or empty body is treated as `{}`.
     static Body optional(Request request, int bytesMax) {
         return read(request, bytesMax, true);
     }
@@ -33,9 +33,9 @@ final class Bodies {
             case Request.Read.Absent() ->
                     optional ? new Body.Given(Map.of()) : bad(411, "Content-Length is missing");
             case Request.Read.TooLong() ->
-                    bad(413, "The body is longer than " + bytesMax + " bytes");
+                    bad(413, "The request body exceeds " + bytesMax + " bytes");
             case Request.Read.Broken(String problem) ->
-                    bad(400, "The body can't be read: " + problem);
+                    bad(400, "Cannot read the request body: " + problem);
             case Request.Read.Complete(String text) when text.isBlank() && optional ->
                     new Body.Given(Map.of());
             case Request.Read.Complete(String text) -> parsed(text, optional);
@@ -46,7 +46,7 @@ final class Bodies {
         try {
             Map<String, @Nullable Object> object = Json.parseObject(text);
             return object.isEmpty() && !optional
-                    ? bad(400, "The body must be a JSON object that is not empty")
+                    ? bad(400, "The request body must be a non-empty JSON object")
                     : new Body.Given(object);
         } catch (JsonException e) {
             return bad(400, String.valueOf(e.getMessage()));

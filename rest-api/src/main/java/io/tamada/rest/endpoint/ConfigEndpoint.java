@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The dynamic configuration: read, patch, replace. A change that brings in a value which nobody
-/// could use is refused; one that is there already hinders no other change.
+/// Reads, patches and replaces the dynamic configuration. A change that introduces an invalid value
+/// is rejected. An existing invalid value does not block other changes.
 public final class ConfigEndpoint {
 
-    /// The query parameter of somebody who only wants to know what would come of it.
+    /// The query parameter that validates a change without applying it.
     public static final String DRY_RUN = "dry_run";
 
-    private static final Duration SHOWN_WITHIN = Duration.ofSeconds(1);
+    private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
     private final HaNode node;
     private final StoreCommands store;
@@ -43,11 +43,12 @@ public final class ConfigEndpoint {
         HaStatus status = node.status();
         ClusterView view = status.view();
         return view == null || view.config() == null
-                ? Response.text(502, "There is no valid configuration in the store")
+                ? Response.text(502, "There is no valid configuration in the DCS")
                 : Response.json(200, view.config().value().root());
     }
 
-    /// Deep merge; null deletes. Written only if nobody else has written meanwhile.
+    /// Applies a deep merge in which null deletes a key. Fails if the configuration changed
+    /// concurrently.
     Response patch(Request request) throws InterruptedException {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
@@ -65,26 +66,27 @@ public final class ConfigEndpoint {
             Request request, @Nullable Versioned<ConfigDocument> current, ConfigDocument patch)
             throws InterruptedException {
         if (current == null) {
-            return Response.text(503, "There is no valid configuration in the store");
+            return Response.text(503, "There is no valid configuration in the DCS");
         }
         ConfigDocument patched = current.value().patched(patch);
-        Response beforehand = beforehand(request, current.value(), patched);
-        if (beforehand != null) {
-            return beforehand;
+        Response precheck = precheck(request, current.value(), patched);
+        if (precheck != null) {
+            return precheck;
         }
         if (patched.equals(current.value())) {
             return Response.json(200, patched.root());
         }
         return switch (store.write(
                 new DcsEntry.Config(patched), Precondition.at(current.revision()))) {
-            case WriteResult.Applied(Revision revision) -> shown(patched, revision);
+            case WriteResult.Applied(Revision revision) -> awaitVisible(patched, revision);
             case WriteResult.Refused _ ->
-                    Response.text(409, "The configuration was changed by someone else meanwhile");
+                    Response.text(
+                            409, "The configuration was changed concurrently; retry the request");
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }
 
-    /// Replaces all of it, whatever is there.
+    /// Replaces the whole configuration unconditionally.
     Response put(Request request) throws InterruptedException {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
@@ -98,17 +100,16 @@ public final class ConfigEndpoint {
         };
     }
 
-    /// What can be said without writing: the refusal, or what would come of it for somebody who
-    /// only asks; null when it is to be written.
-    private static @Nullable Response beforehand(
+    /// Returns the response that needs no write: a validation error or the result of a dry run.
+    /// Returns null if the change must be written.
+    private static @Nullable Response precheck(
             Request request, ConfigDocument before, ConfigDocument after) {
         List<String> mistakes =
                 added(ClusterSettings.mistakes(before), ClusterSettings.mistakes(after));
         if (!mistakes.isEmpty()) {
             return Response.text(
                     400,
-                    "Nothing was changed: members could not use it as written. "
-                            + String.join("; ", mistakes));
+                    "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
         }
         if (!request.isAsked(DRY_RUN)) {
             return null;
@@ -127,30 +128,30 @@ public final class ConfigEndpoint {
 
     private Response replace(Request request, ClusterView view, ConfigDocument wanted)
             throws InterruptedException {
-        Response beforehand =
-                beforehand(
+        Response precheck =
+                precheck(
                         request,
                         view.config() == null ? ConfigDocument.EMPTY : view.config().value(),
                         wanted);
-        if (beforehand != null) {
-            return beforehand;
+        if (precheck != null) {
+            return precheck;
         }
         if (view.config() != null
                 && Json.compact(view.config().value().root()).equals(Json.compact(wanted.root()))) {
             return Response.json(200, wanted.root());
         }
         return switch (store.write(new DcsEntry.Config(wanted), Precondition.whatever())) {
-            case WriteResult.Applied(Revision revision) -> shown(wanted, revision);
+            case WriteResult.Applied(Revision revision) -> awaitVisible(wanted, revision);
             case WriteResult.Refused(String reason) ->
-                    Response.text(502, "The store refused the configuration: " + reason);
+                    Response.text(502, "The DCS rejected the configuration: " + reason);
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }
 
-    private Response shown(ConfigDocument written, Revision revision) {
+    private Response awaitVisible(ConfigDocument written, Revision revision) {
         store.awaitSeen(
                 view -> view.config() != null && view.config().revision().equals(revision),
-                SHOWN_WITHIN);
+                VISIBILITY_TIMEOUT);
         return Response.json(200, written.root());
     }
 }

@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The console's files, as they are in this jar.
+/// Serves the web console's files from this jar.
 ///
-/// Nothing is loaded from anywhere else, and the browser is told to hold the page to that.
+/// The console loads nothing from other origins, and the Content-Security-Policy header enforces
+/// that.
 public final class ConsoleEndpoint {
 
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:;"
                     + " base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-    /// Every file that there is. By name, since the folder of a jar can't be listed.
+    /// All console files. They are named here because a directory in a jar cannot be listed.
     public static final List<String> FILES =
             List.of(
                     "index.html",
@@ -51,13 +52,12 @@ public final class ConsoleEndpoint {
                     default -> request.path().substring("/console/".length());
                 };
         if (name == null) {
-            // The page names its files relative to its own folder, which may be below another one
-            // behind a proxy.
+            // The page uses relative URLs, because a proxy may add a path prefix.
             return Response.status(308).with("Location", "console/");
         }
         return FILES.contains(name)
                 ? files.computeIfAbsent(name, ConsoleEndpoint::response)
-                : Response.text(404, "There is nothing here");
+                : Response.text(404, "Not found");
     }
 
     private static Response response(String name) {

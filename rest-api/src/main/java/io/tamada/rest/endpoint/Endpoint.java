@@ -3,10 +3,10 @@ package io.tamada.rest.endpoint;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 
-/// Answers one kind of request.
+/// Handles one kind of request.
 @FunctionalInterface
 public interface Endpoint {
 
-    /// May take as long as the command does; throws only when the server stops.
+    /// Blocks for as long as the command takes. Throws only when the server stops.
     Response answer(Request request) throws InterruptedException;
 }

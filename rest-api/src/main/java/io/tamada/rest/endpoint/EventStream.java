@@ -10,24 +10,24 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// One listener's stream of events, in the format of server-sent events.
+/// One client's stream of server-sent events.
 ///
-/// The engine's thread only puts events into a bounded queue. Who reads too slowly to keep up is
-/// cut off: on reconnecting it reads the present state, which is worth more than old events.
+/// The engine thread only adds events to a bounded queue. A client that reads too slowly is
+/// disconnected. On reconnecting, it reads the current state, which is more useful than old events.
 final class EventStream implements Response.Stream {
 
     private static final int WAITING_MAX = 256;
-    private static final int SILENCE_SECONDS_MAX = 10;
+    private static final int HEARTBEAT_SECONDS = 10;
 
-    /// Tells the browser when to come again, in milliseconds, and that the stream is open.
+    /// Sets the browser's reconnection delay in milliseconds and signals that the stream is open.
     private static final String GREETING = "retry: 1000\n: events of this member\n\n";
 
-    private static final String SIGN_OF_LIFE = ": alive\n\n";
+    private static final String HEARTBEAT = ": alive\n\n";
 
     private final HaNode node;
     private final Runnable ended;
 
-    /// @param ended is told once the stream is over
+    /// @param ended called when the stream ends
     EventStream(HaNode node, Runnable ended) {
         this.node = node;
         this.ended = ended;
@@ -45,8 +45,8 @@ final class EventStream implements Response.Stream {
                 })) {
             out.write(GREETING);
             while (true) {
-                HaEvent event = waiting.poll(SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
-                out.write(event == null ? SIGN_OF_LIFE : EventText.of(event));
+                HaEvent event = waiting.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+                out.write(event == null ? HEARTBEAT : EventText.of(event));
             }
         } finally {
             ended.run();

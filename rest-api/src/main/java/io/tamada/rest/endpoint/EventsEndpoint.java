@@ -5,7 +5,7 @@ import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.concurrent.Semaphore;
 
-/// Hands out streams of events, a bounded number at a time.
+/// Opens event streams and limits their number.
 final class EventsEndpoint {
 
     private static final int STREAMS_MAX = 100;
@@ -23,6 +23,9 @@ final class EventsEndpoint {
         }
         return free.tryAcquire()
                 ? Response.stream("text/event-stream", new EventStream(node, free::release))
-                : Response.text(503, STREAMS_MAX + " streams of events are open already");
+                : Response.text(
+                        503,
+                        STREAMS_MAX
+                                + " event streams are already open, which is the limit; try again later");
     }
 }

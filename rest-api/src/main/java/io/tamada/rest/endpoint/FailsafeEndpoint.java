@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What members say to each other while the store is silent.
+/// Handles the failsafe requests that members exchange while the DCS is unreachable.
 final class FailsafeEndpoint {
 
     private static final long SECONDS_MAX = 1_000_000_000;
@@ -28,8 +28,8 @@ final class FailsafeEndpoint {
         this.bytesMax = bytesMax;
     }
 
-    /// Whose consent counts. The store keeps the list when the mode is switched off; nobody is
-    /// asked then.
+    /// Returns the members whose consent is required. The DCS keeps the list when failsafe mode is
+    /// turned off, but it is not used then.
     Response get(Request request) {
         HaStatus status = node.status();
         ClusterView view = status.view();
@@ -43,7 +43,7 @@ final class FailsafeEndpoint {
         return Response.json(200, result);
     }
 
-    /// A primary asks whether it may go on.
+    /// Handles a primary's request for consent to keep running.
     Response post(Request request) {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
@@ -58,7 +58,7 @@ final class FailsafeEndpoint {
         };
     }
 
-    /// A candidate asks for this member's vote.
+    /// Handles a candidate's vote request.
     Response put(Request request) {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
@@ -86,7 +86,7 @@ final class FailsafeEndpoint {
         };
     }
 
-    /// Null when something is missing or of the wrong kind.
+    /// Returns null if a field is missing or has the wrong type.
     private static @Nullable FailsafePing ping(Map<String, @Nullable Object> body) {
         MemberName name = name(body);
         if (name == null

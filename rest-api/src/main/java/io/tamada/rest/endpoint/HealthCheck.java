@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a load balancer can ask of a member, and the paths it asks under.
+/// The health checks for load balancers, and their paths.
 public enum HealthCheck {
-    /// Holds the lease and accepts writes.
+    /// Holds the leader lease and accepts writes.
     PRIMARY,
-    /// Holds the lease, in whatever kind of cluster.
+    /// Holds the leader lease, in a primary or standby cluster.
     LEADER,
     STANDBY_LEADER,
     REPLICA,
@@ -19,12 +19,12 @@ public enum HealthCheck {
     ASYNC,
     READ_ONLY_SYNC,
     READ_ONLY_QUORUM,
-    /// PostgreSQL runs.
+    /// PostgreSQL is running.
     HEALTH;
 
     private static final Map<String, HealthCheck> BY_PATH = byPath();
 
-    /// The names it is asked under, without a leading slash.
+    /// Returns the paths of this check, without the leading slash.
     List<String> paths() {
         return switch (this) {
             case PRIMARY -> List.of("", "primary", "read-write", "master");
@@ -41,39 +41,57 @@ public enum HealthCheck {
         };
     }
 
-    /// What it asks, in words.
+    /// Returns the documentation of this check.
     Operation operation() {
         Operation operation =
                 switch (this) {
-                    case PRIMARY -> Operation.of("Holds the lease and accepts writes.");
-                    case LEADER -> Operation.of("Holds the lease, in whatever kind of cluster.");
-                    case STANDBY_LEADER -> Operation.of("Leads a standby cluster.");
-                    case REPLICA -> replica("A running replica that takes its share of the load.");
-                    case READ_ONLY -> replica("A running replica, or the leader.");
-                    case SYNC -> replica("A synchronous standby.");
-                    case QUORUM -> replica("A standby of the commit quorum.");
-                    case ASYNC -> replica("A replica that no commit waits for.");
-                    case READ_ONLY_SYNC -> replica("A synchronous standby, or the leader.");
+                    case PRIMARY ->
+                            Operation.of(
+                                    "Checks that the member holds the leader lease and accepts writes.");
+                    case LEADER ->
+                            Operation.of(
+                                    "Checks that the member holds the leader lease, in a primary or standby cluster.");
+                    case STANDBY_LEADER ->
+                            Operation.of(
+                                    "Checks that the member is the leader of a standby cluster.");
+                    case REPLICA ->
+                            replica(
+                                    "Checks that the member is a running replica without the `noloadbalance` tag.");
+                    case READ_ONLY ->
+                            replica("Checks that the member is a running replica or the leader.");
+                    case SYNC -> replica("Checks that the member is a synchronous standby.");
+                    case QUORUM -> replica("Checks that the member is a quorum standby.");
+                    case ASYNC -> replica("Checks that the member is an asynchronous standby.");
+                    case READ_ONLY_SYNC ->
+                            replica(
+                                    "Checks that the member is a synchronous standby or the leader.");
                     case READ_ONLY_QUORUM ->
-                            replica("A standby of the commit quorum, or the leader.");
-                    case HEALTH -> Operation.of("PostgreSQL runs and answers.");
+                            replica("Checks that the member is a quorum standby or the leader.");
+                    case HEALTH ->
+                            Operation.of("Checks that PostgreSQL is running and responding.");
                 };
         Operation tagged =
                 honoursTags()
-                        ? operation.query("tag_NAME", "The member has this tag with this value.")
+                        ? operation.query("tag_NAME", "Requires the tag NAME to have this value.")
                         : operation;
         return tagged.query(
                         ReadEndpoints.FRESH,
-                        "Look at PostgreSQL first, so that Tamada-Lsn is as of now; waits up to half a second.")
-                .answers(200, "Yes; the status document, and the position in Tamada-Lsn.")
-                .answers(503, "No; the same document.");
+                        "Probes PostgreSQL first, so that `Tamada-Lsn` is current. Waits up to 0.5 s.")
+                .answers(
+                        200,
+                        "The check passed. The body is the status document, and the `Tamada-Lsn` header has the WAL position.")
+                .answers(503, "The check failed. The body is the status document.");
     }
 
     private static Operation replica(String meaning) {
         return Operation.of(meaning)
-                .query("lag", "Bytes, or a size with a unit: further behind means no.")
-                .query("replication_state", "`streaming` or `in archive recovery`.")
-                .query("min_lsn", "This position must have been replayed: read what you wrote.");
+                .query("lag", "Maximum replication lag, in bytes or with a unit.")
+                .query(
+                        "replication_state",
+                        "Required replication state: `streaming` or `in archive recovery`.")
+                .query(
+                        "min_lsn",
+                        "WAL position that the replica must have replayed, for read-your-writes consistency.");
     }
 
     private static Map<String, HealthCheck> byPath() {
@@ -86,7 +104,8 @@ public enum HealthCheck {
         return result;
     }
 
-    /// The check of a path; null when there is none. Exact, but for one slash at the end.
+    /// Returns the check for a path, or null. The path must match exactly, apart from one trailing
+    /// slash.
     static @Nullable HealthCheck of(String path) {
         HealthCheck exact = BY_PATH.get(path);
         return exact != null || path.length() < 2 || !path.endsWith("/")
@@ -94,8 +113,8 @@ public enum HealthCheck {
                 : BY_PATH.get(path.substring(0, path.length() - 1));
     }
 
-    /// The check that Patroni runs for a path that is not listed but contains the name of one, such
-    /// as `/healthz` or `/api/is_leader`; null when there is none. The name has to begin a word.
+    /// Returns the check that Patroni runs for an unlisted path that contains a check's name, such
+    /// as `/healthz` or `/api/is_leader`, or null. The name must be at the start of a word.
     static @Nullable HealthCheck namedIn(String path) {
         for (HealthCheck check :
                 List.of(STANDBY_LEADER, LEADER, PRIMARY, REPLICA, READ_ONLY, HEALTH)) {
@@ -111,7 +130,7 @@ public enum HealthCheck {
         return null;
     }
 
-    /// True for the checks whose answer also depends on tags in the query.
+    /// Returns true if the result also depends on tags in the query.
     boolean honoursTags() {
         return switch (this) {
             case PRIMARY, LEADER, STANDBY_LEADER -> false;

@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Status and question to answer code: 200 for yes, 503 for no. Pure.
+/// Computes the status code of a health check: 200 if it passes, 503 if it fails. Has no side
+/// effects.
 final class HealthCodes {
 
     static final int YES = 200;
@@ -22,8 +23,8 @@ final class HealthCodes {
 
     private HealthCodes() {}
 
-    /// @param query names to first values
-    /// @param now reading of the clock that the status was made by
+    /// @param query the first value of each query parameter
+    /// @param now the current time on the clock that the status uses
     static int code(HealthCheck check, Map<String, String> query, HaStatus status, long now) {
         boolean yes =
                 holds(check, query, status, now)
@@ -57,12 +58,13 @@ final class HealthCodes {
                             && (isPrimaryOrStandbyLeader(status, now)
                                     || (StatusFacts.isQuorumStandby(status, now)
                                             && isReplica(query, status, now)));
-            case HEALTH -> StatusFacts.isRunning(status) && isTurning(status, now);
+            case HEALTH -> StatusFacts.isRunning(status) && isLoopRunning(status, now);
         };
     }
 
-    /// While the store is silent and the cluster is paused nobody renews anything: what the server
-    /// is decides. The lease may end a little before the view that names its holder is old.
+    /// While the cluster is paused and the DCS is unreachable, the lease is not renewed, so the
+    /// PostgreSQL role decides. The lease can expire shortly before the view that names its holder
+    /// becomes stale.
     private static boolean judgedByRole(HaStatus status, long now) {
         return status.settings().paused()
                 && (!status.isViewFreshAt(now) || (!status.isLeaderAt(now) && isNamed(status)));
@@ -80,9 +82,9 @@ final class HealthCodes {
                 : status.isLeaderAt(now);
     }
 
-    /// Holding the lease is not enough while the server is certain not to accept writes: crashed,
-    /// restarting, or not promoted yet. One that merely doesn't answer our own question in time
-    /// counts as a primary.
+    /// Holding the lease is not enough if PostgreSQL certainly does not accept writes: it has
+    /// crashed, is restarting, or is not promoted yet. A primary whose probe only timed out still
+    /// passes.
     static boolean isPrimary(HaStatus status, long now) {
         if (judgedByRole(status, now)) {
             return StatusFacts.hasRole(status, MemberRole.PRIMARY) && status.postgres().isUp();
@@ -120,7 +122,7 @@ final class HealthCodes {
                 || !(status.postgres() instanceof LocalPostgres.Standby standby)
                 || !StatusFacts.hasRole(status, MemberRole.REPLICA)
                 || !StatusFacts.isRunning(status)
-                || !isTurning(status, now)
+                || !isLoopRunning(status, now)
                 || (status.settings().isStandbyCluster() && status.isLeaderAt(now))) {
             return false;
         }
@@ -130,13 +132,13 @@ final class HealthCodes {
                 && !isLagging(query, standby, status, now);
     }
 
-    /// A standby that did not have yet, at the last look, what a client wants to find there.
-    static boolean lacksWanted(Map<String, String> query, HaStatus status) {
+    /// Returns true for a standby that had not replayed the requested `min_lsn` at the last probe.
+    static boolean isBehindMinLsn(Map<String, String> query, HaStatus status) {
         return status.postgres() instanceof LocalPostgres.Standby standby
                 && !hasReplayed(query.get("min_lsn"), standby);
     }
 
-    /// Read your own writes: a client that has seen this position must find it here as well.
+    /// Read-your-writes: a client that has seen this position must also find it on this standby.
     private static boolean hasReplayed(@Nullable String position, LocalPostgres.Standby standby) {
         if (position == null) {
             return true;
@@ -152,9 +154,9 @@ final class HealthCodes {
         }
     }
 
-    /// The snapshot is young enough to speak for the server: an engine that doesn't turn any more
-    /// would say "running" for ever.
-    private static boolean isTurning(HaStatus status, long now) {
+    /// Returns true if the snapshot is recent enough to trust. A hung HA loop would otherwise
+    /// report "running" forever.
+    private static boolean isLoopRunning(HaStatus status, long now) {
         return status.nextTurnNanos() + 2 * status.settings().timings().ttl().toNanos() - now > 0;
     }
 
@@ -184,7 +186,7 @@ final class HealthCodes {
         return true;
     }
 
-    /// The engine turns, or is paused and need not.
+    /// Passes if the HA loop is running or the cluster is paused.
     static int liveness(HaStatus status, long now) {
         if (status.settings().paused()) {
             return YES;
@@ -196,7 +198,7 @@ final class HealthCodes {
         return status.nextTurnNanos() + (runningPrimary ? ttl : 2 * ttl) - now > 0 ? YES : NO;
     }
 
-    /// Leads, or streams and isn't far behind.
+    /// Passes for the leader, and for a streaming replica within the lag limit.
     static int readiness(Map<String, String> query, HaStatus status, long now) {
         if (status.isLeaderAt(now)) {
             return YES;

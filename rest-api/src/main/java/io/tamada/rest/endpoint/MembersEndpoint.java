@@ -19,18 +19,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `/members/NAME/ACTION`: the same as asking that member itself for `/ACTION`.
+/// Forwards `/members/NAME/ACTION` to `/ACTION` on the named member.
 final class MembersEndpoint {
 
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final HaNode node;
     private final Map<String, Endpoint> actions;
     private final OperatorEndpoint operator;
     private final int bytesMax;
 
-    /// @param actions what may be asked of others, as this member answers it: by method and action,
-    ///   as in `GET live`
+    /// @param actions the local handlers of the actions that can be forwarded, by method and
+    ///   action, as in `GET live`
     MembersEndpoint(
             HaNode node, Map<String, Endpoint> actions, OperatorEndpoint operator, int bytesMax) {
         this.node = node;
@@ -45,7 +45,7 @@ final class MembersEndpoint {
         Endpoint here = parts.size() == 3 ? actions.get(method + " " + parts.get(2)) : null;
         if (here == null) {
             return Response.text(
-                    404, "Must be /members/NAME/ACTION; possible: " + actions.keySet());
+                    404, "Expected /members/NAME/ACTION; supported actions: " + actions.keySet());
         }
         HaStatus status = node.status();
         if (parts.get(1).equals(status.member().name().value())) {
@@ -53,11 +53,11 @@ final class MembersEndpoint {
         }
         Peer peer = peer(status.view(), parts.get(1));
         if (peer == null) {
-            return Response.text(404, "No member of that name publishes where it answers");
+            return Response.text(404, "The member does not exist or has not published an API URL");
         }
         return node.peers() instanceof MemberRelay relay
                 ? relayed(relay, peer, method, "/" + parts.get(2), request)
-                : Response.text(501, "This member passes nothing on");
+                : Response.text(501, "This member does not support request forwarding");
     }
 
     private static @Nullable Peer peer(@Nullable ClusterView view, String name) {
@@ -83,23 +83,23 @@ final class MembersEndpoint {
                 case Request.Read.Absent() -> {}
                 case Request.Read.Complete(String text) -> body = text;
                 case Request.Read.TooLong() -> {
-                    return Response.text(413, "The body is longer than " + bytesMax + " bytes");
+                    return Response.text(413, "The request body exceeds " + bytesMax + " bytes");
                 }
                 case Request.Read.Broken(String problem) -> {
-                    return Response.text(400, "The body can't be read: " + problem);
+                    return Response.text(400, "Cannot read the request body: " + problem);
                 }
             }
         }
-        Deadline by = Deadline.after(node.time(), reads ? READ_PATIENCE : operator.patience(null));
+        Deadline by = Deadline.after(node.time(), reads ? READ_TIMEOUT : operator.timeout(null));
         return switch (relay.forward(peer, method, action + query(request), body, by)) {
             case MemberRelay.Reply.Answered(int status, String type, String text) ->
                     Response.text(status, text).as(type);
             case MemberRelay.Reply.Silent(String problem) ->
-                    Response.text(504, peer.name() + " did not answer: " + problem);
+                    Response.text(504, peer.name() + " did not respond: " + problem);
         };
     }
 
-    /// Without what this member has done itself.
+    /// Returns the query without `async`, which this member has already handled.
     private static String query(Request request) {
         String query =
                 request.query().entrySet().stream()

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The description of the interface as an OpenAPI document, made from the routes themselves. Pure.
+/// Generates the OpenAPI document from the routes. Has no side effects.
 final class OpenApi {
 
     private OpenApi() {}
@@ -25,7 +25,7 @@ final class OpenApi {
         info.put("version", ProductVersion.OWN);
         info.put(
                 "description",
-                "Every GET also answers HEAD and OPTIONS, with the same status and no body.");
+                "Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body.");
         Map<String, Object> doc = new LinkedHashMap<>();
         doc.put("openapi", "3.1.0");
         doc.put("info", info);
@@ -44,10 +44,11 @@ final class OpenApi {
         result.put("summary", operation.summary());
         List<Map<String, Object>> parameters = new ArrayList<>();
         if (route.path().contains("{name}")) {
-            parameters.add(parameter("path", "name", "A member's name.", true));
+            parameters.add(parameter("path", "name", "The member name.", true));
         }
         if (route.path().contains("{id}")) {
-            parameters.add(parameter("path", "id", "The number that was answered.", true));
+            parameters.add(
+                    parameter("path", "id", "The operation ID from the 202 response.", true));
         }
         operation
                 .parameters()
@@ -57,7 +58,7 @@ final class OpenApi {
                     parameter(
                             "query",
                             Operations.ASYNC,
-                            "`true`: answer 202 as soon as it has begun; see /operations/{id}.",
+                            "If `true`, returns 202 as soon as the command starts. See /operations/{id}.",
                             false));
         }
         if (!parameters.isEmpty()) {
@@ -81,12 +82,17 @@ final class OpenApi {
                 .forEach((status, text) ->
                         responses.put(status.toString(), Map.of("description", text)));
         if (route.guard() == Guard.CHANGES_STATE) {
-            responses.putIfAbsent("202", Map.of("description", "Begun."));
+            responses.putIfAbsent("202", Map.of("description", "The command has started."));
         }
         if (route.guard() != Guard.OPEN) {
-            responses.putIfAbsent("401", Map.of("description", "User and password are asked for."));
-            responses.putIfAbsent("403", Map.of("description", "Not from here."));
-            responses.putIfAbsent("429", Map.of("description", "Too many wrong passwords."));
+            responses.putIfAbsent("401", Map.of("description", "Authentication is required."));
+            responses.putIfAbsent(
+                    "403",
+                    Map.of(
+                            "description",
+                            "The source address, client certificate or origin is not allowed."));
+            responses.putIfAbsent(
+                    "429", Map.of("description", "Too many failed authentication attempts."));
             result.put("security", List.of(Map.of("basic", List.of())));
         }
         result.put("responses", responses);

@@ -6,20 +6,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What one method of one path does, in words: the description that `/openapi.json` and the
-/// reference page are made of.
+/// The documentation of one method and path, used for `/openapi.json` and the reference page.
 ///
-/// @param summary one sentence
-/// @param parameters of the query
-/// @param body what to send; null for nothing
-/// @param answers by status
+/// @param summary a short description
+/// @param parameters the query parameters
+/// @param body a description of the request body; null for none
+/// @param answers the response descriptions by status code
 record Operation(
         String summary,
         List<Parameter> parameters,
         @Nullable String body,
         Map<Integer, String> answers) {
 
-    /// @param name without values
+    /// @param name the parameter name
     record Parameter(String name, String meaning) {}
 
     Operation {

@@ -11,10 +11,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Commands that nobody waits for: with `async=true` one is answered as soon as it has begun, and
-/// what comes of it is kept here under a number.
+/// Runs commands asynchronously. With `async=true`, the response is sent as soon as the command
+/// starts, and its result is kept under an operation ID.
 ///
-/// A switchover or a restart may take longer than a proxy on the way keeps a connection.
+/// A switchover or restart can take longer than a proxy keeps a connection open.
 public final class Operations implements AutoCloseable {
 
     public static final String ASYNC = "async";
@@ -22,15 +22,15 @@ public final class Operations implements AutoCloseable {
 
     private static final int KEPT_MAX = 100;
 
-    /// @param answer null while it goes on
-    private record Begun(String command, Instant at, @Nullable Response answer) {}
+    /// @param answer null while the operation is running
+    private record Tracked(String command, Instant at, @Nullable Response answer) {}
 
     private final TimeSource time;
     private final int bytesMax;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("rest-operation-", 0).factory());
-    private final Map<Long, Begun> begun = new LinkedHashMap<>();
+    private final Map<Long, Tracked> entries = new LinkedHashMap<>();
     private long last;
 
     Operations(TimeSource time, int bytesMax) {
@@ -38,13 +38,16 @@ public final class Operations implements AutoCloseable {
         this.bytesMax = bytesMax;
     }
 
-    /// Begins; the request's body is read before.
+    /// Reads the request body, then starts the operation.
     Response begin(Endpoint endpoint, Request request) {
         Request.Read body = request.body().read(bytesMax);
         String command = request.method() + " " + request.path();
-        Long number = add(new Begun(command, time.wall(), null));
+        Long number = add(new Tracked(command, time.wall(), null));
         if (number == null) {
-            return Response.text(503, KEPT_MAX + " commands go on already");
+            return Response.text(
+                    503,
+                    KEPT_MAX
+                            + " operations are already running, which is the limit; try again later");
         }
         threads.execute(() -> finish(number, answer(endpoint, request.with(body))));
         return Response.json(202, Map.of("operation", number)).with("Location", PATH + number);
@@ -54,17 +57,17 @@ public final class Operations implements AutoCloseable {
         try {
             return endpoint.answer(request);
         } catch (InterruptedException e) {
-            return Response.text(503, "this member is stopping");
+            return Response.text(503, "this member is shutting down");
         } catch (RuntimeException e) {
             return Response.failed(request, e);
         }
     }
 
-    /// Null when there is no room: all that are kept go on.
-    private synchronized @Nullable Long add(Begun operation) {
-        if (begun.size() >= KEPT_MAX) {
+    /// Returns null if the table is full of running operations.
+    private synchronized @Nullable Long add(Tracked operation) {
+        if (entries.size() >= KEPT_MAX) {
             Long done =
-                    begun.entrySet().stream()
+                    entries.entrySet().stream()
                             .filter(e -> e.getValue().answer() != null)
                             .map(Map.Entry::getKey)
                             .findFirst()
@@ -72,22 +75,22 @@ public final class Operations implements AutoCloseable {
             if (done == null) {
                 return null;
             }
-            begun.remove(done);
+            entries.remove(done);
         }
-        begun.put(++last, operation);
+        entries.put(++last, operation);
         return last;
     }
 
     private synchronized void finish(Long number, Response answer) {
-        begun.computeIfPresent(number, (_, b) -> new Begun(b.command(), b.at(), answer));
+        entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), answer));
     }
 
-    /// What came of one, as far as it is.
+    /// Returns the current state of an operation.
     synchronized Response get(Request request) {
         String number = request.path().substring(request.path().lastIndexOf('/') + 1);
-        Begun operation = number.matches("\\d{1,18}") ? begun.get(Long.valueOf(number)) : null;
+        Tracked operation = number.matches("\\d{1,18}") ? entries.get(Long.valueOf(number)) : null;
         if (operation == null) {
-            return Response.text(404, "There is no operation of this number, or no more");
+            return Response.text(404, "Unknown or expired operation ID");
         }
         Response answer = operation.answer();
         Map<String, @Nullable Object> result = new LinkedHashMap<>();

@@ -16,13 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Restart and reinitialize: handed over to this member's engine.
+/// Passes restart and reinitialize requests to this member's engine.
 final class OperatorEndpoint {
 
     private static final String IN_PROGRESS = " already in progress";
 
-    /// Added to the time that the work itself may take.
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /// Added to the time that the operation itself may take.
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(60);
 
     private final HaNode node;
     private final int bytesMax;
@@ -45,27 +45,27 @@ final class OperatorEndpoint {
                                         new OperatorRequest.Restart(filter),
                                         Response.text(200, "restarted successfully"),
                                         "restart",
-                                        patience(filter.timeout()));
+                                        timeout(filter.timeout()));
                         case RestartRequests.Parsed.Later(var filter, var at) ->
                                 asked(
                                         new OperatorRequest.ScheduleRestart(filter, at),
                                         Response.text(202, "Restart scheduled"),
                                         "restart",
-                                        patience(null));
+                                        timeout(null));
                     };
         };
     }
 
-    /// How long an order may take.
+    /// Returns the timeout for a command.
     ///
-    /// @param startTimeout of PostgreSQL's start; null for the configured one
-    Duration patience(@Nullable Duration startTimeout) {
+    /// @param startTimeout the PostgreSQL start timeout; null for the configured one
+    Duration timeout(@Nullable Duration startTimeout) {
         HaStatus status = node.status();
         Duration start =
                 startTimeout == null ? status.settings().primaryStartTimeout() : startTimeout;
         return start.plus(status.settings().primaryStopTimeout())
                 .plus(status.settings().timings().loopWait().multipliedBy(2))
-                .plus(PATIENCE);
+                .plus(TIMEOUT_MARGIN);
     }
 
     Response cancelRestart(Request request) throws InterruptedException {
@@ -73,7 +73,7 @@ final class OperatorEndpoint {
                 new OperatorRequest.CancelScheduledRestart(),
                 Response.text(200, "scheduled restart deleted"),
                 "restart",
-                patience(Duration.ZERO));
+                timeout(Duration.ZERO));
     }
 
     Response reinitialize(Request request) throws InterruptedException {
@@ -89,12 +89,12 @@ final class OperatorEndpoint {
                                 new OperatorRequest.Reinitialize(force.get(), fromLeader.get()),
                                 Response.text(200, "reinitialize started"),
                                 "reinitialize",
-                                patience(Duration.ZERO));
+                                timeout(Duration.ZERO));
             }
         };
     }
 
-    /// Empty for what is neither true nor false.
+    /// Returns empty for a value that is not a boolean.
     private static Optional<Boolean> flag(Map<String, @Nullable Object> body, String key) {
         Object value = body.get(key);
         return value == null ? Optional.of(false) : Values.bool(value);
@@ -120,8 +120,8 @@ final class OperatorEndpoint {
         }
     }
 
-    /// The texts that tools know, whatever the engine's own words are; one that failed also tells
-    /// why.
+    /// Returns the Patroni-compatible text that tools expect, instead of the engine's message. A
+    /// failure also includes its cause.
     private Response refused(OperatorRequest.Reason reason, String text, String action) {
         return switch (reason) {
             case CONDITIONS_NOT_MET -> Response.text(503, "restart conditions are not satisfied");
@@ -133,7 +133,8 @@ final class OperatorEndpoint {
             case NOTHING_SCHEDULED -> Response.text(404, "no restarts are scheduled");
             case NO_LEADER -> Response.text(503, "Cluster has no leader, can not reinitialize");
             case IS_LEADER -> Response.text(503, "I am the leader, can not reinitialize");
-            case STOPPING -> Response.text(503, text.isBlank() ? "this member is stopping" : text);
+            case STOPPING ->
+                    Response.text(503, text.isBlank() ? "this member is shutting down" : text);
         };
     }
 

@@ -4,7 +4,7 @@ import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 
-/// `POST /pooler`: the leader has this member's connection poolers paused or resumed.
+/// `POST /pooler`: pauses or resumes this member's connection poolers at the leader's request.
 record PoolerEndpoint(HostProgram program, int bytesMax) {
 
     Response post(Request request) throws InterruptedException {
@@ -21,7 +21,8 @@ record PoolerEndpoint(HostProgram program, int bytesMax) {
                     program.resumePoolers();
                     yield Response.text(200, "resumed");
                 }
-                yield Response.text(400, "action must be pause, with a leader, or resume");
+                yield Response.text(
+                        400, "action must be pause or resume; pause also requires leader");
             }
         };
     }

@@ -22,28 +22,29 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Answers from the published snapshot: nothing here waits for anything, but for another look where
-/// the question is what is true now, and not for long.
+/// Serves reads from the published snapshot. A request waits only if it needs a fresh probe, and
+/// then briefly.
 public final class ReadEndpoints {
 
-    /// How old what is shown of the store is, in seconds.
+    /// The header with the age of the DCS data in the response, in seconds.
     public static final String AGE_HEADER = "Tamada-Store-Age";
 
-    /// Up to where this member showed at its last look what was written: on a primary all of it, on
-    /// a standby what is replayed. What a client got from the primary can be asked of a standby as
-    /// `min_lsn`.
+    /// The header with the visible WAL position at the last probe: the written position on a
+    /// primary, the replayed position on a standby. A client can pass the primary's value to a
+    /// standby as `min_lsn`.
     static final String POSITION_HEADER = "Tamada-Lsn";
 
-    /// The query parameter of who wants positions as of now, as peers do before they compare them.
+    /// The query parameter that requests current WAL positions. Members use it before they compare
+    /// positions.
     public static final String FRESH = "fresh";
 
-    /// The query parameter of somebody who wants to replay decisions.
+    /// The query parameter that includes the input of each decision, for replay.
     public static final String OBSERVATIONS = "observations";
 
     private static final Duration FRESH_WAIT = Duration.ofMillis(500);
 
-    /// So many wait for another look at most, since each keeps buffers; others are told what is
-    /// known.
+    /// Limits the requests that wait for a fresh probe, because each holds buffers. Further
+    /// requests get the last snapshot.
     private static final int WAITING_MAX = 200;
 
     private static final int JOURNAL_DEFAULT = 100;
@@ -52,12 +53,12 @@ public final class ReadEndpoints {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long METRICS_NANOS = 100_000_000;
 
-    private static final Response UNSEEN =
-            Response.text(503, "The store has not answered since this member was started");
+    private static final Response NO_VIEW =
+            Response.text(503, "The DCS has been unreachable since this member started");
 
     private final HaNode node;
     private final HostProgram program;
-    private final Semaphore places = new Semaphore(WAITING_MAX);
+    private final Semaphore waiters = new Semaphore(WAITING_MAX);
     private volatile @Nullable Rendered rendered;
     private volatile @Nullable Metrics metrics;
 
@@ -66,8 +67,8 @@ public final class ReadEndpoints {
         this.program = program;
     }
 
-    /// The status document of one snapshot, which load balancers ask for many times before the next
-    /// one comes.
+    /// The cached status document of one snapshot. Load balancers request it many times per
+    /// snapshot.
     private record Rendered(HaStatus status, boolean fresh, Response yes, Response no) {
         Response with(int code) {
             return code == HealthCodes.YES ? yes : no;
@@ -77,7 +78,7 @@ public final class ReadEndpoints {
     private record Metrics(HaStatus status, long madeNanos, Response page) {}
 
     @SuppressWarnings(
-            "ReferenceEquality") // one snapshot, one document: to compare contents would cost more
+            "ReferenceEquality") // one document per snapshot; comparing contents would cost more
     private Rendered rendered(HaStatus status, long now) {
         boolean fresh = status.isViewFreshAt(now);
         Rendered known = rendered;
@@ -96,33 +97,34 @@ public final class ReadEndpoints {
         return made;
     }
 
-    /// Who looks for his own writes on a standby need not wait for its next turn to find them.
+    /// If the standby has not reached `min_lsn`, probes it immediately instead of waiting for the
+    /// next HA cycle.
     Response health(HealthCheck check, Request request) throws InterruptedException {
         HaStatus status = node.status();
-        if (request.isAsked(FRESH) || HealthCodes.lacksWanted(request.query(), status)) {
-            status = look();
+        if (request.isAsked(FRESH) || HealthCodes.isBehindMinLsn(request.query(), status)) {
+            status = probe();
         }
         long now = node.time().nanos();
         return rendered(status, now).with(HealthCodes.code(check, request.query(), status, now));
     }
 
-    /// Members that run Patroni ask a standby for its position in a race, and count on that of now.
+    /// Patroni members query a standby's position in the leader race and expect it to be current.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.isAsked(FRESH) || status.postgres() instanceof LocalPostgres.Standby) {
-            status = look();
+            status = probe();
         }
         return rendered(status, node.time().nanos()).with(HealthCodes.YES);
     }
 
-    private HaStatus look() throws InterruptedException {
-        if (!places.tryAcquire()) {
+    private HaStatus probe() throws InterruptedException {
+        if (!waiters.tryAcquire()) {
             return node.status();
         }
         try {
             return node.freshStatus(FRESH_WAIT);
         } finally {
-            places.release();
+            waiters.release();
         }
     }
 
@@ -146,8 +148,8 @@ public final class ReadEndpoints {
         return Response.json(200, document);
     }
 
-    /// Whoever asks faster than anybody scrapes gets the page of a moment ago: to write it anew
-    /// each time would make work for the collector of garbage, and others would wait.
+    /// Caches the page briefly. Rendering it for every request at a high rate would cause garbage
+    /// collection pauses that delay other requests.
     @SuppressWarnings("ReferenceEquality") // as in #rendered
     Response metrics(Request request) {
         HaStatus status = node.status();
@@ -169,16 +171,16 @@ public final class ReadEndpoints {
         HaStatus status = node.status();
         ClusterView view = status.view();
         return view == null
-                ? UNSEEN
+                ? NO_VIEW
                 : Response.json(200, ClusterJson.of(status.scope(), view, status.settings()));
     }
 
     Response history(Request request) {
         ClusterView view = node.status().view();
-        return view == null ? UNSEEN : Response.json(200, ClusterJson.history(view.history()));
+        return view == null ? NO_VIEW : Response.json(200, ClusterJson.history(view.history()));
     }
 
-    /// Adds to an endpoint's answers how old what they show of the store is.
+    /// Adds the age of the DCS data to an endpoint's responses.
     Endpoint withAge(Endpoint endpoint) {
         return request -> {
             HaStatus status = node.status();
@@ -196,12 +198,12 @@ public final class ReadEndpoints {
                 JournalJson.Span.parse(request.parameter("since"), request.parameter("until"));
         int limit = limit(request.parameter("limit"));
         if (limit < 1) {
-            return Response.text(400, "limit must be a whole number from 1 to " + JOURNAL_MAX);
+            return Response.text(400, "limit must be an integer from 1 to " + JOURNAL_MAX);
         }
         if (wanted == null) {
             return Response.text(
                     400,
-                    "since and until must be a sequence number, or a time such as 2026-01-31T12:00:00+00:00");
+                    "since and until must be a sequence number or a timestamp such as 2026-01-31T12:00:00+00:00");
         }
         boolean observations = request.isAsked(OBSERVATIONS);
         return Response.json(
@@ -211,7 +213,7 @@ public final class ReadEndpoints {
                         : JournalJson.of(node.journal(JOURNAL_MAX), wanted, limit));
     }
 
-    /// 0 for what is no limit.
+    /// Returns 0 for an invalid limit.
     private static int limit(@Nullable String text) {
         if (text == null) {
             return JOURNAL_DEFAULT;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The body of `POST /restart`, understood or refused. Pure.
+/// Parses and validates the body of `POST /restart`. Has no side effects.
 final class RestartRequests {
 
     private static final List<String> ROLES = List.of("primary", "standby_leader", "replica");
@@ -38,7 +38,7 @@ final class RestartRequests {
             switch (e.getKey()) {
                 case "schedule" -> {
                     switch (Schedules.parse("restart", value, now)) {
-                        case Schedules.Result.At(var moment) -> at = moment.toInstant();
+                        case Schedules.Result.At(var timestamp) -> at = timestamp.toInstant();
                         case Schedules.Result.Refused(int status, String text) -> {
                             return new Parsed.Refused(status, text);
                         }
@@ -99,7 +99,7 @@ final class RestartRequests {
         return new Parsed.Refused(400, text);
     }
 
-    /// What is wrong with a version; null when it is fine.
+    /// Returns the error message for an invalid version, or null.
     private static @Nullable String versionProblem(String version) {
         String[] parts = version.split("\\.", -1);
         for (String part : parts) {

@@ -13,29 +13,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// Which request goes where. A path's first part decides, so that `/patroni/anything` is
-/// `/patroni`; any other path may name a check for load balancers.
+/// Maps requests to endpoints by the first path segment, so `/patroni/anything` is `/patroni`. Any
+/// other path may name a health check.
 public final class Routes implements AutoCloseable {
 
-    /// What is behind a path and a method.
+    /// The access level and handler of a method and path.
     public record Route(Guard guard, Endpoint endpoint) {}
 
-    /// A route as the documentation shows it.
+    /// A route with its documentation.
     public record Described(String method, String path, Guard guard, Operation operation) {}
 
-    /// What a request meets.
+    /// The result of routing a request.
     public sealed interface Match {
         record Found(Route route) implements Match {}
 
         record Health(HealthCheck check) implements Match {}
 
-        /// @param allowed the methods that the path knows, as in an `Allow` header
+        /// @param allowed the supported methods, formatted for the `Allow` header
         record WrongMethod(String allowed) implements Match {}
 
         record Nothing() implements Match {}
     }
 
-    private static final String STORE_SILENT = "The store can't be reached; nothing was changed.";
+    private static final String DCS_UNREACHABLE =
+            "The DCS is unreachable. The body says whether the change may have been applied.";
 
     private final ReadEndpoints reads;
     private final Trend trend;
@@ -59,11 +60,13 @@ public final class Routes implements AutoCloseable {
         otherMembers(node, operator, program, bytesMax);
         read(
                 Operations.PATH + "{id}",
-                Operation.of("What came of a command that was sent with `async=true`.")
+                Operation.of("Returns the result of a command sent with `async=true`.")
                         .answers(
                                 200,
-                                "`command`, `began`, and `status` and `answer`, which are null while it goes on.")
-                        .answers(404, "There is none of this number among the last hundred."),
+                                "An object with `command`, `began`, `status` and `answer`. The last two are null while the command is running.")
+                        .answers(
+                                404,
+                                "Unknown operation ID. Only the last 100 operations are kept."),
                 operations::get);
         console();
     }
@@ -79,66 +82,81 @@ public final class Routes implements AutoCloseable {
     private void status(EventsEndpoint events) {
         read(
                 "/patroni",
-                Operation.of("The member's status; always 200.")
+                Operation.of("Returns the member's status. The status code is always 200.")
                         .query(
                                 "fresh",
-                                "Look at PostgreSQL first, as a standby always does; waits up to half a second.")
+                                "Probes PostgreSQL first; a standby always does. Waits up to 0.5 s.")
                         .answers(200, "The status document."),
                 reads::status);
         open(
                 "/liveness",
-                Operation.of("Whether the agent's engine turns.")
-                        .answers(200, "It does, or the cluster is paused.")
-                        .answers(503, "It hangs: restart the agent."),
+                Operation.of("Checks that the agent's HA loop is running.")
+                        .answers(200, "The HA loop is running, or the cluster is paused.")
+                        .answers(503, "The HA loop is hung. Restart the agent."),
                 reads::liveness);
         open(
                 "/readiness",
-                Operation.of("Whether the member leads, or streams and is not far behind.")
-                        .query("lag", "Bytes, or a size with a unit: how far behind is too far.")
-                        .query("mode", "`apply` (replayed, the default) or `write` (received).")
-                        .answers(200, "It does.")
-                        .answers(503, "It doesn't."),
+                Operation.of(
+                                "Checks that the member is the leader, or a streaming replica within the lag limit.")
+                        .query(
+                                "lag",
+                                "Maximum replication lag, in bytes or with a unit. Default: `maximum_lag_on_failover`.")
+                        .query(
+                                "mode",
+                                "Position used to measure the lag: `apply` (replayed, the default) or `write` (received).")
+                        .answers(200, "The member is ready.")
+                        .answers(503, "The member is not ready."),
                 reads::readiness);
         read(
                 "/cluster",
-                Operation.of("The members, as the store last showed them.")
+                Operation.of("Returns the cluster members, as last read from the DCS.")
                         .answers(
-                                200, "The cluster; the header Tamada-Store-Age says how old it is.")
-                        .answers(503, "The store has not answered since the member was started."),
+                                200,
+                                "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")
+                        .answers(503, "The DCS has been unreachable since the member started."),
                 reads.withAge(reads::cluster));
         read(
                 "/history",
-                Operation.of("The ends of timelines: when, why, and who led afterwards.")
+                Operation.of(
+                                "Returns the timeline history: the time, reason and new leader of each timeline switch.")
                         .answers(200, "A list, oldest first.")
-                        .answers(503, "The store has not answered since the member was started."),
+                        .answers(503, "The DCS has been unreachable since the member started."),
                 reads.withAge(reads::history));
         read(
                 "/metrics",
-                Operation.of("Metrics in the text format of Prometheus.").answers(200, "A page."),
+                Operation.of("Returns metrics in the Prometheus text format.")
+                        .answers(200, "The metrics."),
                 reads::metrics);
         read(
                 "/journal",
-                Operation.of("The member's last decisions, and why it did nothing else.")
-                        .query("since", "Only later ones: a sequence number or a time.")
-                        .query("until", "Only earlier ones, and that one: likewise.")
-                        .query("limit", "How many, 100 by default, up to 1000.")
+                Operation.of("Returns the member's recent decisions and their reasons.")
+                        .query(
+                                "since",
+                                "Returns only entries after this sequence number or timestamp.")
+                        .query(
+                                "until",
+                                "Returns only entries up to and including this sequence number or timestamp.")
+                        .query("limit", "Maximum number of entries, up to 1000. Default: 100.")
                         .answers(200, "A list, oldest first.")
-                        .answers(400, "A parameter is not a number, or out of its range."),
+                        .answers(400, "A parameter is invalid or out of range."),
                 reads::journal);
         read(
                 "/live",
-                Operation.of("The lease as it runs, the task, the last decision.")
-                        .answers(200, "A small document, as of this moment."),
+                Operation.of(
+                                "Returns the remaining lease time, the running task and the last decision.")
+                        .answers(200, "The current state."),
                 reads::live);
         read(
                 "/trend",
-                Operation.of("The members' WAL positions of the last hour.")
-                        .answers(200, "A sample every ten seconds, oldest first."),
+                Operation.of("Returns the members' WAL positions over the last hour.")
+                        .answers(200, "One sample every 10 seconds, oldest first."),
                 _ -> Response.json(200, trend.document()));
         read(
                 "/events",
-                Operation.of("Role changes, decisions and member states as they happen.")
-                        .answers(200, "A stream of server-sent events, until either side leaves.")
+                Operation.of("Streams role changes, decisions and member state changes.")
+                        .answers(
+                                200,
+                                "A stream of server-sent events, open until either side disconnects.")
                         .answers(503, "Too many streams are open."),
                 events::open);
     }
@@ -146,35 +164,35 @@ public final class Routes implements AutoCloseable {
     private void configuration(ConfigEndpoint config) {
         read(
                 "/config",
-                Operation.of("The cluster's dynamic configuration.")
+                Operation.of("Returns the dynamic configuration.")
                         .answers(200, "The configuration.")
-                        .answers(502, "There is none, or it is not an object."),
+                        .answers(502, "The configuration is missing or is not a JSON object."),
                 reads.withAge(config::get));
         change(
                 "PATCH",
                 "/config",
-                Operation.of("Changes some keys of the configuration.")
-                        .body("The keys to change; null removes one.")
+                Operation.of("Updates part of the dynamic configuration.")
+                        .body("The keys to change. A null value removes the key.")
                         .answers(200, "The new configuration.")
                         .query(
                                 ConfigEndpoint.DRY_RUN,
-                                "`true`: change nothing, answer `config` and `notes` on it.")
-                        .answers(400, "Not a JSON object, or a value that can't be used.")
-                        .answers(409, "Somebody else changed it at the same time.")
-                        .answers(503, STORE_SILENT),
+                                "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
+                        .answers(400, "The body is not a JSON object or contains an invalid value.")
+                        .answers(409, "The configuration was changed concurrently.")
+                        .answers(503, DCS_UNREACHABLE),
                 config::patch);
         change(
                 "PUT",
                 "/config",
-                Operation.of("Replaces the whole configuration.")
+                Operation.of("Replaces the whole dynamic configuration.")
                         .body("The new configuration.")
                         .answers(200, "The new configuration.")
                         .query(
                                 ConfigEndpoint.DRY_RUN,
-                                "`true`: change nothing, answer `config` and `notes` on it.")
-                        .answers(400, "Not a JSON object, or a value that can't be used.")
-                        .answers(502, "The store refused it.")
-                        .answers(503, STORE_SILENT),
+                                "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
+                        .answers(400, "The body is not a JSON object or contains an invalid value.")
+                        .answers(502, "The DCS rejected the write.")
+                        .answers(503, DCS_UNREACHABLE),
                 config::put);
     }
 
@@ -182,34 +200,43 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/switchover",
-                Operation.of("Moves the leadership as planned, now or later.")
+                Operation.of("Performs or schedules a switchover.")
                         .body(
                                 "`leader`, and optionally `candidate`, `scheduled_at` and `max_gap` (seconds).")
-                        .answers(200, "Done; the text names the new leader.")
+                        .answers(200, "The switchover succeeded. The body names the new leader.")
                         .answers(202, "Scheduled.")
-                        .answers(400, "The request contradicts itself.")
-                        .answers(412, "Not possible as things are; the text says why.")
-                        .answers(422, "The time can't be understood, or is past.")
-                        .answers(503, "It failed, or the store can't be reached."),
+                        .answers(400, "The request is invalid.")
+                        .answers(
+                                412,
+                                "A switchover is not possible in the current cluster state. The body gives the reason.")
+                        .answers(422, "The timestamp is invalid or in the past.")
+                        .answers(
+                                503,
+                                "The switchover failed, its result is unknown, or the DCS is unreachable."),
                 switchover::switchover);
         change(
                 "DELETE",
                 "/switchover",
-                Operation.of("Takes a scheduled switchover back.")
-                        .answers(200, "Taken back.")
-                        .answers(404, "None is scheduled.")
-                        .answers(409, "Somebody else changed it at the same time.")
-                        .answers(503, STORE_SILENT),
+                Operation.of("Cancels a scheduled switchover.")
+                        .answers(200, "Cancelled.")
+                        .answers(404, "No switchover is scheduled.")
+                        .answers(409, "The scheduled switchover was changed concurrently.")
+                        .answers(503, DCS_UNREACHABLE),
                 switchover::cancel);
         change(
                 "POST",
                 "/failover",
-                Operation.of("Makes a named member the leader, also without a healthy one.")
+                Operation.of(
+                                "Fails over to the named member. Also works when there is no healthy leader.")
                         .body("`candidate`.")
-                        .answers(200, "Done; the text names the new leader.")
-                        .answers(400, "The request contradicts itself.")
-                        .answers(412, "Not possible as things are; the text says why.")
-                        .answers(503, "It failed, or the store can't be reached."),
+                        .answers(200, "The failover succeeded. The body names the new leader.")
+                        .answers(400, "The request is invalid.")
+                        .answers(
+                                412,
+                                "A failover is not possible in the current cluster state. The body gives the reason.")
+                        .answers(
+                                503,
+                                "The failover failed, its result is unknown, or the DCS is unreachable."),
                 switchover::failover);
     }
 
@@ -217,46 +244,49 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/restart",
-                Operation.of("Restarts PostgreSQL, now or later.")
+                Operation.of("Restarts PostgreSQL or schedules a restart.")
                         .body(
-                                "Optional: `role`, `postgres_version`, `restart_pending` (conditions),"
-                                        + " `timeout`, `schedule`.")
+                                "Optional: `timeout`, `schedule`, and the conditions `role`, `postgres_version` and `restart_pending`.")
                         .answers(200, "Restarted.")
                         .answers(202, "Scheduled.")
-                        .answers(400, "A key or value that can't be used.")
-                        .answers(409, "Another one is scheduled.")
-                        .answers(422, "The time can't be understood, or is past.")
+                        .answers(400, "The body contains an invalid key or value.")
+                        .answers(409, "Another restart is already scheduled.")
+                        .answers(422, "The timestamp is invalid or in the past.")
                         .answers(
                                 503,
-                                "Conditions not met, busy, or it failed: the text says which."),
+                                "The conditions are not met, another operation is in progress, or the restart failed. The body gives the reason."),
                 operator::restart);
         change(
                 "DELETE",
                 "/restart",
-                Operation.of("Takes a scheduled restart back.")
-                        .answers(200, "Taken back.")
-                        .answers(404, "None is scheduled."),
+                Operation.of("Cancels a scheduled restart.")
+                        .answers(200, "Cancelled.")
+                        .answers(404, "No restart is scheduled."),
                 operator::cancelRestart);
         change(
                 "POST",
                 "/reinitialize",
-                Operation.of("Replaces the data of this replica by a new copy.")
+                Operation.of("Removes this replica's data directory and clones it again.")
                         .body("Optional: `force`, `from_leader`.")
-                        .answers(200, "Begun.")
-                        .answers(400, "A value that can't be used.")
-                        .answers(503, "There is no leader, this is the leader, or it is busy."),
+                        .answers(200, "Reinitialization started.")
+                        .answers(400, "The body contains an invalid value.")
+                        .answers(
+                                503,
+                                "The cluster has no leader, this member is the leader, or another operation is in progress."),
                 operator::reinitialize);
         change("POST", "/reload", reloadOperation(), reloading(program));
-        // A test aid elsewhere; here the process manager stops the agent.
+        // A test aid in Patroni. Tamada is stopped by its process manager.
         change(
                 "POST",
                 "/sigterm",
-                Operation.of("Without effect; for compatibility.").answers(202, "Always."),
+                Operation.of("Has no effect. Accepted for Patroni compatibility.")
+                        .answers(202, "Accepted."),
                 _ -> Response.text(202, "shutdown scheduled"));
     }
 
     private static Operation reloadOperation() {
-        return Operation.of("Reads the local configuration again.").answers(202, "Always.");
+        return Operation.of("Reloads the local configuration.")
+                .answers(202, "The reload is scheduled.");
     }
 
     private static Endpoint reloading(HostProgram program) {
@@ -269,51 +299,60 @@ public final class Routes implements AutoCloseable {
     private void peers(FailsafeEndpoint failsafe, HostProgram program, int bytesMax) {
         read(
                 "/failsafe",
-                Operation.of("Whose consent counts while the store is silent.")
-                        .answers(200, "Members and where they answer.")
+                Operation.of(
+                                "Returns the members whose consent the primary needs while the DCS is unreachable.")
+                        .answers(200, "The member names and API URLs.")
                         .answers(502, "Failsafe mode is off."),
                 reads.withAge(failsafe::get));
         add(
                 "POST",
                 "/failsafe",
-                Guard.MEMBERS_IN_NEED,
-                Operation.of("A primary without a store asks whether it may go on.")
+                Guard.FAILSAFE,
+                Operation.of(
+                                "Sent by a primary that cannot reach the DCS, to request consent to keep running.")
                         .body(
-                                "`name`, `conn_url`, `api_url`, `slots`; from Tamada also `ttl`: for how many seconds it counts on the consent, and `majority`.")
+                                "`name`, `conn_url`, `api_url` and `slots`. Tamada also sends `ttl` (the number of seconds for which the primary relies on the consent) and `majority`.")
                         .answers(200, "`Accepted`.")
-                        .answers(400, "Something is missing.")
-                        .answers(409, "This member has just voted for another.")
-                        .answers(500, "This member leads itself.")
+                        .answers(400, "A field is missing or invalid.")
+                        .answers(409, "This member recently voted for another member.")
+                        .answers(500, "This member is the leader.")
                         .answers(502, "Failsafe mode is off."),
                 failsafe::post);
         add(
                 "PUT",
                 "/failsafe",
-                Guard.MEMBERS_IN_NEED,
-                Operation.of("A member that wants to take over asks for this member's vote.")
-                        .body("`name`, `ttl`: for how many seconds the vote binds.")
+                Guard.FAILSAFE,
+                Operation.of("Sent by a failover candidate to request this member's vote.")
+                        .body(
+                                "`name` and `ttl` (the number of seconds for which the vote is binding).")
                         .answers(200, "`Accepted`.")
-                        .answers(400, "Something is missing.")
-                        .answers(409, "This member's word binds it to another: to which, and why.")
-                        .answers(500, "This member leads itself."),
+                        .answers(400, "A field is missing or invalid.")
+                        .answers(
+                                409,
+                                "This member has given its consent or vote to another member. The body gives the member and the reason.")
+                        .answers(500, "This member is the leader."),
                 failsafe::put);
         change(
                 "POST",
                 "/pooler",
-                Operation.of("The leader has this member's PgBouncer paused or resumed.")
+                Operation.of(
+                                "Sent by the leader to pause or resume this member's PgBouncer instances.")
                         .body("`action` (`pause` or `resume`) and `leader`.")
                         .answers(200, "Done, or the member has no PgBouncer.")
-                        .answers(400, "Something is missing.")
-                        .answers(409, "Transactions have outlasted `pgbouncer.pause_timeout`."),
+                        .answers(400, "A field is missing or invalid.")
+                        .answers(
+                                409,
+                                "Transactions were still running after `pgbouncer.pause_timeout`."),
                 new PoolerEndpoint(program, bytesMax)::post);
         for (String path : List.of("/citus", "/mpp")) {
             change(
                     "POST",
                     path,
-                    Operation.of("A worker group of a Citus cluster changes its primary.")
+                    Operation.of(
+                                    "Notifies the Citus coordinator that a worker group is changing its primary.")
                             .body("`type`, `group`, `leader`, `timeout`, `cooldown`.")
-                            .answers(200, "Always, when it was understood.")
-                            .answers(400, "Not a JSON object."),
+                            .answers(200, "The event was received.")
+                            .answers(400, "The body is not a JSON object."),
                     request ->
                             switch (Bodies.required(request, bytesMax)) {
                                 case Bodies.Body.Bad(Response answer) -> answer;
@@ -325,7 +364,7 @@ public final class Routes implements AutoCloseable {
         }
     }
 
-    /// What is asked of this member on behalf of others.
+    /// Adds the routes that forward requests to other members.
     private void otherMembers(
             HaNode node, OperatorEndpoint operator, HostProgram program, int bytesMax) {
         Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", reads::journal);
@@ -342,10 +381,10 @@ public final class Routes implements AutoCloseable {
         for (String action : new TreeSet<>(reading.keySet())) {
             read(
                     "/members/{name}/" + action,
-                    Operation.of("Asks that member for `/" + action + "`.")
-                            .answers(200, "Its answer.")
-                            .answers(404, "There is no such member.")
-                            .answers(504, "It did not answer."),
+                    Operation.of("Forwards the request to the named member's `/" + action + "`.")
+                            .answers(200, "The member's response.")
+                            .answers(404, "The member does not exist.")
+                            .answers(504, "The member did not respond."),
                     members);
         }
         for (String action : new TreeSet<>(ordering.keySet())) {
@@ -355,29 +394,30 @@ public final class Routes implements AutoCloseable {
     }
 
     private static Operation order(String action) {
-        return Operation.of("Tells that member to `/" + action + "`, with what is sent here.")
-                .body("As there.")
-                .answers(200, "Its answer, whatever it is.")
-                .answers(404, "There is no such member.")
-                .answers(504, "It did not answer: it may have done it all the same.");
+        return Operation.of("Forwards the request to the named member's `/" + action + "`.")
+                .body("The same as for the forwarded endpoint.")
+                .answers(200, "The member's response, with its status code.")
+                .answers(404, "The member does not exist.")
+                .answers(
+                        504, "The member did not respond. It may still have executed the command.");
     }
 
     private void console() {
         open(
                 "/console",
-                Operation.of("The cluster on a page, for a browser.")
+                Operation.of("Serves the web console.")
                         .answers(200, "The page and its files.")
-                        .answers(308, "The page is in its own folder.")
+                        .answers(308, "A redirect to `/console/`.")
                         .answers(404, "No such file."),
                 new ConsoleEndpoint()::file);
         open(
                 "/openapi.json",
-                Operation.of("This description.").answers(200, "An OpenAPI document."),
+                Operation.of("Returns this API description.").answers(200, "An OpenAPI document."),
                 _ -> Response.json(200, OpenApi.of(described)));
     }
 
     private void read(String path, Operation operation, Endpoint endpoint) {
-        add("GET", path, Guard.SHOWS_INSIDES, operation, endpoint);
+        add("GET", path, Guard.READS_DETAILS, operation, endpoint);
     }
 
     private void open(String path, Operation operation, Endpoint endpoint) {
@@ -403,7 +443,7 @@ public final class Routes implements AutoCloseable {
                 .put(method, new Route(guard, endpoint));
     }
 
-    /// Every route, in the order of documentation.
+    /// Returns all routes in documentation order.
     public List<Described> described() {
         return List.copyOf(described);
     }
@@ -427,7 +467,7 @@ public final class Routes implements AutoCloseable {
         return route == null ? new Match.WrongMethod(allowed(methods)) : new Match.Found(route);
     }
 
-    /// Methods that ask for the status of a GET and nothing else.
+    /// Returns true for methods that request only the status code of a GET.
     public static boolean isProbe(String method) {
         return method.equals("HEAD") || method.equals("OPTIONS");
     }

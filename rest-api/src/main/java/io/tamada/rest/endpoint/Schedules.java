@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
-/// When an operator wants something to happen: with a zone, and in the future. Pure.
+/// Parses the time of a scheduled action. It must have a time zone and be in the future. Has no
+/// side effects.
 final class Schedules {
 
     private Schedules() {}
 
     sealed interface Result {
-        record At(OffsetDateTime moment) implements Result {}
+        record At(OffsetDateTime timestamp) implements Result {}
 
         record Refused(int status, String text) implements Result {}
     }
@@ -23,14 +24,14 @@ final class Schedules {
             return new Result.Refused(
                     400, "Timezone information is mandatory for the scheduled " + action);
         }
-        OffsetDateTime moment = Timestamps.parseWithOffset(text).orElse(null);
-        if (moment == null) {
+        OffsetDateTime timestamp = Timestamps.parseWithOffset(text).orElse(null);
+        if (timestamp == null) {
             return new Result.Refused(
                     422,
                     "Unable to parse scheduled timestamp. It should be in an unambiguous format, e.g. ISO 8601");
         }
-        return moment.toInstant().isAfter(now)
-                ? new Result.At(moment)
+        return timestamp.toInstant().isAfter(now)
+                ? new Result.At(timestamp)
                 : new Result.Refused(422, "Cannot schedule " + action + " in the past");
     }
 }

@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/// What commands do with the store, each call within the cluster's `retry_timeout`.
+/// DCS operations for REST commands. Each call is limited to the cluster's `retry_timeout`.
 final class StoreCommands {
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final HaNode node;
 
@@ -32,7 +32,7 @@ final class StoreCommands {
         return node.store().read(deadline());
     }
 
-    /// Writes, and wakes the engine when it may have been written.
+    /// Writes an entry, and wakes the engine if the write may have been applied.
     WriteResult write(DcsEntry entry, Precondition when) throws InterruptedException {
         WriteResult result = node.store().write(entry, when, deadline());
         if (!(result instanceof WriteResult.Refused)) {
@@ -41,27 +41,27 @@ final class StoreCommands {
         return result;
     }
 
-    /// Waits until this member's own view shows what was just written, so that a reader who comes
-    /// next sees it too. Gives up after a moment: the write stands either way.
+    /// Waits until this member's view includes the write, so that a subsequent read returns it.
+    /// Returns after the timeout regardless; the write is applied either way.
     void awaitSeen(Predicate<ClusterView> written, Duration atMost) {
         Deadline by = Deadline.after(node.time(), atMost);
         ClusterView view = node.status().view();
         while ((view == null || !written.test(view))
                 && !by.hasPassed()
                 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             view = node.status().view();
         }
     }
 
     static Response unreachable(String problem) {
-        return Response.text(503, "The store can't be reached, nothing was changed: " + problem);
+        return Response.text(503, "The DCS is unreachable; nothing was changed: " + problem);
     }
 
     static Response uncertain(String problem) {
         return Response.text(
                 503,
-                "The store did not answer, so nobody knows yet whether the change was made: "
+                "The DCS did not respond; the change may or may not have been applied, so check before retrying: "
                         + problem);
     }
 }

@@ -29,14 +29,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the leader role: checks what can be checked, leaves the wish in the store, and waits for
-/// what comes of it.
+/// Handles switchover and failover: validates the request, writes it to the DCS, and waits for the
+/// result.
 final class SwitchoverEndpoint {
 
-    private static final Duration PEERS_ANSWER_WITHIN = Duration.ofSeconds(2);
-    private static final Duration LOOK_AT_LEAST_EVERY = Duration.ofSeconds(1);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /// The result is waited for twice this long, or twice `loop_wait` if that is longer.
+    /// The timeout for the result is twice this value, or twice `loop_wait` if that is longer.
     private static final long WAIT_SECONDS_MIN = 10;
 
     private final HaNode node;
@@ -107,7 +107,7 @@ final class SwitchoverEndpoint {
         }
     }
 
-    /// Why it can't be done; null when it may be.
+    /// Returns the reason why the request is not possible, or null.
     private @Nullable String impossible(
             Parsed.Asked asked, ClusterView view, ClusterSettings settings)
             throws InterruptedException {
@@ -127,11 +127,7 @@ final class SwitchoverEndpoint {
                         .filter(m -> m.apiUrl() != null)
                         .map(m -> new Peer(m.name(), String.valueOf(m.apiUrl())))
                         .toList();
-        return node
-                .peers()
-                .ask(peers, Deadline.after(node.time(), PEERS_ANSWER_WITHIN))
-                .values()
-                .stream()
+        return node.peers().ask(peers, Deadline.after(node.time(), PEER_TIMEOUT)).values().stream()
                 .anyMatch(answer ->
                         switch (answer) {
                             case PeerAnswer.Answered a ->
@@ -144,7 +140,7 @@ final class SwitchoverEndpoint {
         return view.leader() instanceof LeaderKey.HeldBy(var name, _, _) ? name : null;
     }
 
-    /// Looks until another leads, the wish is gone, or time is up.
+    /// Polls until the leader changes, the request is removed from the DCS, or the timeout expires.
     private Response result(
             Parsed.Asked asked,
             @Nullable MemberName before,
@@ -157,7 +153,7 @@ final class SwitchoverEndpoint {
         }
         Deadline by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
         while (!by.hasPassed()) {
-            long atMost = Math.min(by.remaining().toMillis(), LOOK_AT_LEAST_EVERY.toMillis());
+            long atMost = Math.min(by.remaining().toMillis(), POLL_INTERVAL.toMillis());
             if (hints.tryAcquire(atMost, TimeUnit.MILLISECONDS)) {
                 hints.drainPermits();
             }
@@ -192,7 +188,7 @@ final class SwitchoverEndpoint {
                 : null;
     }
 
-    /// Takes a scheduled switchover back.
+    /// Cancels a scheduled switchover.
     Response cancel(Request request) throws InterruptedException {
         return switch (store.read()) {
             case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
@@ -210,7 +206,9 @@ final class SwitchoverEndpoint {
                 new DcsEntry.Failover(null), Precondition.at(scheduled.revision()))) {
             case WriteResult.Applied _ -> Response.text(200, "scheduled switchover deleted");
             case WriteResult.Refused _ ->
-                    Response.text(409, "The switchover was changed by someone else meanwhile");
+                    Response.text(
+                            409,
+                            "The scheduled switchover was changed concurrently; retry the request");
             case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
         };
     }

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The body of `POST /switchover` and `POST /failover`, understood or refused, and whether the
-/// cluster can do it. Pure.
+/// Parses the body of `POST /switchover` and `POST /failover`, and checks it against the cluster
+/// state. Has no side effects.
 final class SwitchoverRequests {
 
     private SwitchoverRequests() {}
@@ -40,7 +40,7 @@ final class SwitchoverRequests {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /// The word at the start of a sentence.
+        /// Returns the capitalized name.
         String title() {
             return name().charAt(0) + text().substring(1);
         }
@@ -55,8 +55,8 @@ final class SwitchoverRequests {
     }
 
     sealed interface Parsed {
-        /// @param action what it is from here on: a failover that names the leader is a switchover
-        /// @param at null for now
+        /// @param action the effective action: a failover that names the leader is a switchover
+        /// @param at the scheduled time; null for an immediate request
         /// @param maxGap see [FailoverRequest.Switchover#maxGap()]
         record Asked(
                 Action action,
@@ -86,7 +86,7 @@ final class SwitchoverRequests {
         record Refused(int status, String text) implements Parsed {}
     }
 
-    /// @param asked by which path
+    /// @param asked the action that the request path names
     /// @param now wall time
     static Parsed parse(
             Action asked, Map<String, @Nullable Object> body, boolean paused, Instant now) {
@@ -116,7 +116,7 @@ final class SwitchoverRequests {
                 return bad("Can't schedule switchover in the paused state");
             }
             switch (Schedules.parse("switchover", scheduled, now)) {
-                case Schedules.Result.At(var moment) -> at = moment;
+                case Schedules.Result.At(var timestamp) -> at = timestamp;
                 case Schedules.Result.Refused(int status, String text) -> {
                     return new Parsed.Refused(status, text);
                 }
@@ -133,7 +133,8 @@ final class SwitchoverRequests {
         if (gap != null) {
             OptionalLong seconds = Values.seconds(gap);
             if (leader == null || seconds.isEmpty() || seconds.getAsLong() < 1) {
-                return bad("max_gap: must be whole seconds, at least 1, of a switchover");
+                return bad(
+                        "max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover");
             }
             maxGap = Duration.ofSeconds(seconds.getAsLong());
         }
@@ -153,7 +154,7 @@ final class SwitchoverRequests {
         return value instanceof String text && !text.isBlank() ? MemberName.of(text) : null;
     }
 
-    /// Who might take over, before anybody is asked.
+    /// The possible candidates, before any member is queried.
     sealed interface Candidates {
         record Found(List<MemberStatus> members) implements Candidates {
             public Found {

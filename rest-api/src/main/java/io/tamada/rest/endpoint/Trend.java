@@ -16,16 +16,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Where the members' WAL was during the last hour, as this member saw it: a sample every ten
-/// seconds, in memory.
+/// The members' WAL positions over the last hour, as seen by this member. Sampled every 10 seconds
+/// and kept in memory.
 public final class Trend implements AutoCloseable {
 
     private static final int EVERY_SECONDS = 10;
     private static final int SAMPLES_MAX = 360;
 
-    /// @param leader null when nobody led
-    /// @param position the primary's, as far as it was published
-    /// @param members position by name; without those that published none
+    /// @param leader null if there was no leader
+    /// @param position the primary's last published position
+    /// @param members the positions by member name; omits members that published none
     private record Sample(
             Instant at, @Nullable String leader, Lsn position, Map<String, Lsn> members) {}
 
@@ -44,7 +44,7 @@ public final class Trend implements AutoCloseable {
                 take(node.status(), node.time().wall());
             } while (!closed.await(EVERY_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
-            // Nobody interrupts it but to end it.
+            // The thread is interrupted only to stop it.
         }
     }
 
@@ -68,7 +68,7 @@ public final class Trend implements AutoCloseable {
         }
     }
 
-    /// Positions in bytes, oldest sample first.
+    /// Returns the positions in bytes, oldest sample first.
     public synchronized Map<String, Object> document() {
         Map<String, Object> doc = new LinkedHashMap<>();
         doc.put("every_seconds", EVERY_SECONDS);

@@ -1,4 +1,4 @@
-/// The routes and what answers them.
+/// The routes and their handlers.
 @NullMarked
 package io.tamada.rest.endpoint;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as one document, for people and tools. Pure.
+/// Builds the `/cluster` and `/history` documents. Has no side effects.
 public final class ClusterJson {
 
     private static final int POSTGRES_PORT = 5432;
@@ -117,7 +117,7 @@ public final class ClusterJson {
                 result.put("port", place.port() < 0 ? POSTGRES_PORT : place.port());
             }
         } catch (URISyntaxException e) {
-            // A member may publish what we can't read; it is shown without an address.
+            // A member that published an invalid URL is shown without an address.
         }
     }
 
@@ -135,7 +135,7 @@ public final class ClusterJson {
         }
     }
 
-    /// The history of timelines, oldest first.
+    /// Returns the timeline history, oldest first.
     public static List<List<Object>> history(@Nullable TimelineHistory history) {
         List<List<Object>> result = new ArrayList<>();
         if (history != null) {

@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An event as server-sent text: its kind, and what it says as JSON on one line. Pure.
+/// Formats an event as a server-sent event: its type, and its data as one line of JSON. Has no side
+/// effects.
 public final class EventText {
 
     private EventText() {}

@@ -12,24 +12,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The journal as JSON, oldest entry first. Pure.
+/// Formats the journal as JSON, oldest entry first. Has no side effects.
 public final class JournalJson {
 
     private static final ObservationCodec CODEC = ObservationCodec.writing();
 
     private JournalJson() {}
 
-    /// Which entries are wanted: those after one edge and up to another.
-    public record Span(Edge since, Edge until) {
+    /// The requested range of entries: after one bound, and up to and including the other.
+    public record Span(Bound since, Bound until) {
 
-        /// @return null for what is neither a sequence number nor a time
+        /// @return null if a bound is neither a sequence number nor a timestamp
         public static @Nullable Span parse(@Nullable String since, @Nullable String until) {
-            Edge from =
-                    since == null ? new Edge(-1, Instant.MIN) : Edge.parse(since, -1, Instant.MIN);
-            Edge to =
+            Bound from =
+                    since == null
+                            ? new Bound(-1, Instant.MIN)
+                            : Bound.parse(since, -1, Instant.MIN);
+            Bound to =
                     until == null
-                            ? new Edge(Long.MAX_VALUE, Instant.MAX)
-                            : Edge.parse(until, Long.MAX_VALUE, Instant.MAX);
+                            ? new Bound(Long.MAX_VALUE, Instant.MAX)
+                            : Bound.parse(until, Long.MAX_VALUE, Instant.MAX);
             return from == null || to == null ? null : new Span(from, to);
         }
 
@@ -41,15 +43,15 @@ public final class JournalJson {
         }
     }
 
-    /// A sequence number or a time, the other one being far away.
-    record Edge(long sequence, Instant at) {
+    /// A bound on either the sequence number or the time. The other component is unbounded.
+    record Bound(long sequence, Instant at) {
 
-        private static @Nullable Edge parse(String text, long farSequence, Instant farTime) {
+        private static @Nullable Bound parse(String text, long farSequence, Instant farTime) {
             try {
                 // A plus sign that was not escaped arrives as a space.
                 return text.chars().allMatch(c -> c >= '0' && c <= '9')
-                        ? new Edge(Long.parseLong(text), farTime)
-                        : new Edge(
+                        ? new Bound(Long.parseLong(text), farTime)
+                        : new Bound(
                                 farSequence,
                                 OffsetDateTime.parse(text.replace(' ', '+')).toInstant());
             } catch (NumberFormatException | DateTimeException e) {
@@ -58,7 +60,7 @@ public final class JournalJson {
         }
     }
 
-    /// @param most the newest of those that are wanted
+    /// @param most the maximum number of entries; the newest are returned
     public static List<Map<String, Object>> of(List<JournalEntry> entries, Span wanted, int most) {
         return newest(entries.stream().filter(wanted::includes).toList(), most).stream()
                 .map(JournalJson::entry)
@@ -69,7 +71,7 @@ public final class JournalJson {
         return all.subList(Math.max(0, all.size() - most), all.size());
     }
 
-    /// With all that each was decided from.
+    /// Like [#of], but includes the input of each decision.
     public static List<Map<String, Object>> recorded(
             List<RecordedDecision> decisions, Span wanted, int most) {
         return newest(decisions.stream().filter(d -> wanted.includes(d.entry())).toList(), most)

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a member is doing at this moment, for a screen that follows it: its lease as it runs, its
-/// task, its last decision. Pure.
+/// Builds the `/live` document for live displays: the remaining lease time, the running task and
+/// the last decision. Has no side effects.
 public final class LiveJson {
 
     private LiveJson() {}
 
-    /// @param pid the agent's process
+    /// @param pid the agent's process ID
     public static Map<String, @Nullable Object> of(
             HaStatus status, Instant wall, long now, long pid) {
         Map<String, @Nullable Object> doc = new LinkedHashMap<>();
@@ -50,13 +50,13 @@ public final class LiveJson {
         return doc;
     }
 
-    /// What is left of the lease; null when this member doesn't hold it.
+    /// Returns the remaining lease time, or null if this member does not hold the lease.
     private static @Nullable Map<String, Object> lease(HaStatus status, long now) {
-        Long edge = status.leaseEdgeNanos();
-        return edge == null
+        Long expiry = status.leaseEdgeNanos();
+        return expiry == null
                 ? null
                 : Map.of(
-                        "remaining_ms", Math.max(0, millis(edge - now)),
+                        "remaining_ms", Math.max(0, millis(expiry - now)),
                         "ttl_ms", status.settings().timings().ttl().toMillis());
     }
 

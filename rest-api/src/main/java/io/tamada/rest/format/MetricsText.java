@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The metrics page in the text format that Prometheus reads. Pure.
+/// Formats the metrics in the Prometheus text format. Has no side effects.
 public final class MetricsText {
 
     private static final String STATES =
@@ -44,7 +44,7 @@ public final class MetricsText {
                         + "\"";
     }
 
-    /// @param journalEntries the sequence number of the newest one
+    /// @param journalEntries the sequence number of the newest journal entry
     public static String of(HaStatus status, long journalEntries, long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
         page.compatible();
@@ -64,14 +64,14 @@ public final class MetricsText {
                 status.postgres() instanceof LocalPostgres.Primary p ? p.position() : Lsn.ZERO;
         String streaming = standby == null ? null : standby.replicationState();
 
-        gauge("patroni_version", "Version of the interface, two digits for each part.", padded());
+        gauge("patroni_version", "Compatible Patroni version, with two digits per part.", padded());
         gauge(
                 "patroni_postgres_running",
-                "1 if PostgreSQL runs and answers.",
+                "1 if PostgreSQL is running and responding.",
                 StatusFacts.isRunning(status));
         gauge(
                 "patroni_postmaster_start_time",
-                "When PostgreSQL was started, in seconds since 1970.",
+                "PostgreSQL start time, in seconds since the Unix epoch.",
                 server == null ? "0" : TimeFormats.epoch(server.postmasterStart()));
         gauge("patroni_primary", "1 if this member is a primary.", hasRole(MemberRole.PRIMARY));
         counter(
@@ -80,16 +80,16 @@ public final class MetricsText {
                 location.value());
         gauge(
                 "patroni_standby_leader",
-                "1 if this member leads a standby cluster.",
+                "1 if this member is the leader of a standby cluster.",
                 hasRole(MemberRole.STANDBY_LEADER));
         gauge("patroni_replica", "1 if this member is a replica.", hasRole(MemberRole.REPLICA));
         gauge(
                 "patroni_sync_standby",
-                "1 if commits wait for this member.",
+                "1 if this member is a synchronous standby.",
                 StatusFacts.isSyncStandby(status, now));
         gauge(
                 "patroni_quorum_standby",
-                "1 if this member is one of those that make the commit quorum.",
+                "1 if this member is a quorum standby.",
                 StatusFacts.isQuorumStandby(status, now));
         counter(
                 "patroni_xlog_received_location",
@@ -101,48 +101,51 @@ public final class MetricsText {
                 standby == null ? 0 : standby.replayed().value());
         gauge(
                 "patroni_xlog_replayed_timestamp",
-                "Commit time of the last replayed transaction, in seconds since 1970.",
+                "Commit time of the last replayed transaction, in seconds since the Unix epoch.",
                 standby == null || standby.replayedAt() == null
                         ? "0"
                         : TimeFormats.epoch(standby.replayedAt()));
         gauge(
                 "patroni_xlog_paused",
-                "1 if replay is paused.",
+                "1 if WAL replay is paused.",
                 standby != null && standby.replayPaused());
         gauge(
                 "patroni_postgres_streaming",
-                "1 if the standby streams.",
+                "1 if the standby is streaming.",
                 "streaming".equals(streaming));
         gauge(
                 "patroni_postgres_in_archive_recovery",
-                "1 if the standby reads from the archive.",
+                "1 if the standby is restoring WAL from the archive.",
                 "in archive recovery".equals(streaming));
         gauge(
                 "patroni_postgres_server_version",
-                "PostgreSQL's version number.",
+                "PostgreSQL version number.",
                 server == null ? 0 : server.version());
         gauge(
                 "patroni_cluster_unlocked",
-                "1 if nobody is known to lead.",
+                "1 if the cluster has no known leader.",
                 StatusFacts.isUnlocked(status, now));
         failsafe();
         gauge(
                 "patroni_postgres_timeline",
-                "PostgreSQL's timeline; 0 when unknown.",
+                "PostgreSQL timeline; 0 if unknown.",
                 server == null || server.timeline() == null ? 0 : server.timeline().value());
         gauge(
                 "patroni_dcs_last_seen",
-                "When the store was last read, in seconds since 1970.",
+                "Time of the last successful DCS read, in seconds since the Unix epoch.",
                 status.storeSeenAt() == null ? 0 : status.storeSeenAt().getEpochSecond());
         gauge(
                 "patroni_pending_restart",
-                "1 if settings wait for a restart.",
+                "1 if PostgreSQL must be restarted to apply changed parameters.",
                 status.pendingRestart().isPending());
-        gauge("patroni_is_paused", "1 if automatic failover is off.", status.settings().paused());
+        gauge(
+                "patroni_is_paused",
+                "1 if the cluster is paused (automatic failover is disabled).",
+                status.settings().paused());
         state();
         gauge(
                 "patroni_failover_priority",
-                "Rank among candidates; 0 for none.",
+                "Failover priority of this member; 0 if it cannot become the leader.",
                 status.tags().failoverPriority());
     }
 
@@ -150,15 +153,15 @@ public final class MetricsText {
         ClusterView view = status.view();
         gauge(
                 "patroni_failsafe_mode_is_active",
-                "1 if this member goes on without the store.",
+                "1 if failsafe mode is active on this member.",
                 status.failsafeActive());
         gauge(
                 "patroni_failsafe_mode_enabled",
-                "1 if failsafe mode is on.",
+                "1 if failsafe mode is enabled.",
                 status.settings().failsafe() != FailsafeMode.OFF);
         gauge(
                 "patroni_failsafe_member",
-                "1 if this member's consent counts.",
+                "1 if this member is listed in the failsafe key.",
                 view != null && view.failsafe().value().includes(status.member().name()));
     }
 
@@ -178,45 +181,49 @@ public final class MetricsText {
     private void own() {
         gauge(
                 "tamada_store_reachable",
-                "1 if the last read of the store was answered.",
+                "1 if the last DCS read succeeded.",
                 status.storeReachable());
         gauge(
                 "tamada_store_age_seconds",
-                "Time since the store was last read; -1 before the first time.",
+                "Time since the last successful DCS read; -1 before the first one.",
                 status.view() == null ? "-1" : seconds(now - status.viewAtNanos()));
-        Long edge = status.leaseEdgeNanos();
+        Long expiry = status.leaseEdgeNanos();
         gauge(
                 "tamada_lease_remaining_seconds",
-                "What is left of the leader lease; 0 when this member doesn't hold it.",
-                edge == null ? "0" : seconds(Math.max(0, edge - now)));
+                "Time until the leader lease expires; 0 if this member does not hold it.",
+                expiry == null ? "0" : seconds(Math.max(0, expiry - now)));
         gauge(
                 "tamada_lease_age_seconds",
-                "Time since the leader lease was last renewed; 0 when this member doesn't hold it.",
-                edge == null ? "0" : seconds(Math.max(0, now - (edge - ttlNanos()))));
+                "Time since the leader lease was last renewed; 0 if this member does not hold it.",
+                expiry == null ? "0" : seconds(Math.max(0, now - (expiry - ttlNanos()))));
         gauge(
                 "tamada_turn_age_seconds",
-                "Time since the engine's last turn ended.",
+                "Time since the last HA cycle ended.",
                 seconds(now - status.turnAtNanos()));
         turns(status.turnTimes());
         gauge(
                 "tamada_task_running",
-                "1 while long work on PostgreSQL runs.",
+                "1 while a long-running PostgreSQL task is in progress.",
                 status.task() != null);
         gauge(
                 "tamada_alarm",
-                "1 while this member needs a person's help; GET /patroni says for what.",
+                "1 while this member needs operator attention; GET /patroni gives the reason.",
                 status.alarm() != null);
         String alarm = status.alarm();
         gauge(
                 "tamada_standby_without_wal",
-                "1 while this standby should receive WAL and does not.",
+                "1 while this standby should be receiving WAL but is not.",
                 alarm != null && alarm.contains(MemberStatus.NO_WAL));
         counter(
                 "tamada_journal_entries_total",
-                "Entries of the journal; turns in a row that end alike are one.",
+                "Number of journal entries; consecutive HA cycles with the same result are one entry.",
                 journalEntries);
         walGaps();
-        head("tamada_decisions_total", "Decisions since the start, by rule.", "", "counter");
+        head(
+                "tamada_decisions_total",
+                "Number of decisions since startup, by rule.",
+                "",
+                "counter");
         for (Map.Entry<String, Long> e : new TreeMap<>(status.decisionsByRule()).entrySet()) {
             sample(
                     "tamada_decisions_total",
@@ -226,10 +233,10 @@ public final class MetricsText {
     }
 
     private void turns(TurnTimes times) {
-        counter("tamada_turns_total", "Turns of the engine since the start.", times.turns());
+        counter("tamada_turns_total", "Number of HA cycles since startup.", times.turns());
         head(
                 "tamada_turn_seconds_total",
-                "Time that turns have taken since the start, by phase.",
+                "Time spent in HA cycles since startup, by phase.",
                 "",
                 "counter");
         phase("look", times.looking());
@@ -246,7 +253,7 @@ public final class MetricsText {
         return status.settings().timings().ttl().toNanos();
     }
 
-    /// Nothing while the store is silent: what the members had then says little of now.
+    /// Omitted while the DCS is unreachable, because the published positions are stale.
     private void walGaps() {
         ClusterView view = status.view();
         if (view == null || !status.isViewFreshAt(now)) {
@@ -255,7 +262,7 @@ public final class MetricsText {
         Lsn end = StatusFacts.clusterPosition(status, now);
         head(
                 "tamada_member_wal_gap_bytes",
-                "WAL of the cluster that a member doesn't have yet, by what it published last.",
+                "Replication lag of a member in bytes, based on its last published position.",
                 "",
                 "gauge");
         view.members()

@@ -17,24 +17,25 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What members write to each other, ours and Patroni's. Pure.
+/// Encodes and decodes the messages between members, both Tamada and Patroni. Has no side effects.
 public final class PeerDocuments {
 
     private PeerDocuments() {}
 
-    /// Reads a status document; the answer's code doesn't matter. One without a WAL position comes
-    /// from a member whose PostgreSQL didn't answer, which is as good as silence.
+    /// Parses a status document, regardless of the HTTP status code. A document without a WAL
+    /// position means that the member's PostgreSQL did not respond, and the member is treated as
+    /// unreachable.
     public static PeerAnswer answer(String body) {
         Map<String, @Nullable Object> doc;
         try {
             doc = Json.parseObject(body);
         } catch (JsonException e) {
-            return new PeerAnswer.Silent("answered without a status document");
+            return new PeerAnswer.Silent("responded without a status document");
         }
         Object wal = doc.get("xlog") != null ? doc.get("xlog") : doc.get("wal");
         if (!(wal instanceof Map<?, ?> positions)) {
             return new PeerAnswer.Silent(
-                    "answered without a WAL position, state: " + doc.get("state"));
+                    "responded without a WAL position, state: " + doc.get("state"));
         }
         long location = number(positions.get("location"));
         boolean primary =
@@ -111,11 +112,11 @@ public final class PeerDocuments {
         return Json.spaced(doc);
     }
 
-    /// Only this very answer is a yes.
+    /// Only status 200 with the exact body `Accepted` is consent.
     public static Consent consent(int status, String body, Optional<String> lsn) {
         if (status != 200 || !body.equals("Accepted")) {
             return new Consent.Denied(
-                    "answered " + status + " " + body.lines().findFirst().orElse(""));
+                    "responded with " + status + " " + body.lines().findFirst().orElse(""));
         }
         return new Consent.Accepted(
                 lsn.filter(text -> text.matches("\\d{1,18}"))

@@ -7,12 +7,12 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 
-/// What several answers read out of a status alike. Pure.
+/// Values derived from a status that several responses share. Has no side effects.
 public final class StatusFacts {
 
     private StatusFacts() {}
 
-    /// The state word; `unknown` for a server that lives and can't be asked.
+    /// Returns the state name; `unknown` if PostgreSQL is running but not responding.
     static String state(HaStatus status) {
         return status.postgres() instanceof LocalPostgres.Unresponsive
                         && status.state() == PostgresState.RUNNING
@@ -25,7 +25,7 @@ public final class StatusFacts {
                 && !(status.postgres() instanceof LocalPostgres.Unresponsive);
     }
 
-    /// What the server itself says where it answered, else what the engine takes it for.
+    /// Returns the role that PostgreSQL reports, or the engine's role if it did not respond.
     static MemberRole role(HaStatus status) {
         return switch (status.postgres()) {
             case LocalPostgres.Primary _ -> MemberRole.PRIMARY;
@@ -44,7 +44,8 @@ public final class StatusFacts {
         return role(status) == role;
     }
 
-    /// A replica that `/sync` lists, by a view that is fresh and in a mode that is synchronous.
+    /// Returns true for a replica listed in the `/sync` key, if the view is fresh and synchronous
+    /// mode is on.
     public static boolean isListedInSync(HaStatus status, long now) {
         ClusterView view = status.view();
         return view != null
@@ -63,7 +64,7 @@ public final class StatusFacts {
         return status.settings().replication().isQuorum() && isListedInSync(status, now);
     }
 
-    /// How far the leader is, as far as this member knows; zero when it doesn't.
+    /// Returns the leader's WAL position as known to this member; zero if unknown.
     public static Lsn clusterPosition(HaStatus status, long now) {
         ClusterView view = status.view();
         Lsn published =
@@ -74,7 +75,7 @@ public final class StatusFacts {
                 : published;
     }
 
-    /// Up to where the server shows what was written; zero when it doesn't answer.
+    /// Returns the WAL position visible to queries; zero if PostgreSQL does not respond.
     public static Lsn position(HaStatus status) {
         return switch (status.postgres()) {
             case LocalPostgres.Primary primary -> primary.position();
@@ -88,7 +89,7 @@ public final class StatusFacts {
         };
     }
 
-    /// Nobody holds the lease, or it is too long ago that the store said who does.
+    /// Returns true if no member holds the lease, or if the view of the DCS is stale.
     static boolean isUnlocked(HaStatus status, long now) {
         ClusterView view = status.view();
         return view == null || !status.isViewFreshAt(now) || view.isLeaderless();

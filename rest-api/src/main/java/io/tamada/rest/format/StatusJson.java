@@ -16,18 +16,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The status document: what a member says about itself, and what peers judge it by. Pure.
+/// Builds the status document, which other members also use to evaluate this member. Has no side
+/// effects.
 public final class StatusJson {
 
-    /// There while a standby still replays the WAL that it had when it was started.
+    /// Present while a standby is still replaying the WAL that it had at startup.
     static final String REPLAYING = "replaying";
 
-    /// So many records of the log may wait without being worth a word.
+    /// The log queue size is reported only above this value.
     private static final int QUEUE_USUAL = 2;
 
     private StatusJson() {}
 
-    /// The document as a tree, keys in the order that is published.
+    /// Returns the document as a tree, with keys in their published order.
     static Map<String, @Nullable Object> of(HaStatus status, HostProgram program, long now) {
         return of(status, program, now, true);
     }
@@ -134,7 +135,7 @@ public final class StatusJson {
         return result;
     }
 
-    /// Only what is unusual.
+    /// Adds the log statistics only if they are unusual.
     private static void log(Map<String, @Nullable Object> doc, HostProgram program) {
         int queued = program.logQueueSize();
         if (queued > QUEUE_USUAL) {
@@ -154,7 +155,7 @@ public final class StatusJson {
         return result;
     }
 
-    /// What only this software says, apart from what all members say.
+    /// Returns the Tamada-specific fields, which are kept separate from Patroni's.
     private static Map<String, @Nullable Object> own(HaStatus status) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("version", ProductVersion.OWN);
@@ -227,7 +228,7 @@ public final class StatusJson {
         return result;
     }
 
-    /// Some keys are there only when they are true.
+    /// Adds a key only if its value is true.
     private static void flag(Map<String, @Nullable Object> doc, String key, boolean value) {
         if (value) {
             doc.put(key, true);

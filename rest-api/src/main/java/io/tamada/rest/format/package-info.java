@@ -1,4 +1,4 @@
-/// The documents of the API: JSON, metrics and events.
+/// Response formats: JSON documents, metrics and events.
 @NullMarked
 package io.tamada.rest.format;
 

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLServerSocketFactory;
 /// Evaluates an OpenSSL cipher list over the cipher suites that Java supports.
 public final class CipherSuites {
 
-    /// Groups and suites that OpenSSL has and Java does not.
+    /// Groups and suites that OpenSSL supports and Java does not.
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
                     "k?RSA(\\+.*)?|MEDIUM|AESCCM8?|(ARIA|CAMELLIA)\\w*"
@@ -21,12 +21,12 @@ public final class CipherSuites {
 
     private CipherSuites() {}
 
-    /// Java's names of the suites that a list selects, in its order. As in OpenSSL, those of TLS
-    /// 1.3 stay permitted unless the list names some of them.
+    /// Returns the Java names of the suites that a list selects, in list order. As in OpenSSL, the
+    /// TLS 1.3 suites remain enabled unless the list names some of them.
     ///
-    /// @param text rules, separated by colons, commas or blanks. A rule is a suite, a group, or
+    /// @param text rules separated by colons, commas or spaces. A rule is a suite, a group, or
     ///   groups joined by `+`; a leading `-` removes, `!` forbids, and `+` moves to the end.
-    /// @return empty when it selects nothing in OpenSSL either
+    /// @return empty if the list would also select nothing in OpenSSL
     public static List<String> selected(String text) {
         List<String> available =
                 Arrays.stream(
@@ -44,7 +44,7 @@ public final class CipherSuites {
                         .toList();
     }
 
-    /// Whether a selection leaves nothing but TLS 1.3.
+    /// Returns whether a selection contains only TLS 1.3 suites.
     public static boolean excludeTls12(List<String> selected) {
         return !selected.isEmpty() && selected.stream().allMatch(CipherSuites::isOfTls13);
     }
@@ -53,7 +53,7 @@ public final class CipherSuites {
         List<String> chosen = new ArrayList<>();
         Set<String> forbidden = new HashSet<>();
         for (String rule : rules) {
-            // @SECLEVEL is left out: Java's security policy sets the minimum.
+            // The SECLEVEL rule is ignored: Java's security policy sets the minimum.
             String[] parts = rule.split("@", -1);
             List<String> words = List.of(parts[0].replaceFirst("^[-+!]", "").split("\\+", -1));
             List<String> matching =
@@ -89,7 +89,7 @@ public final class CipherSuites {
         groups += suite.contains("_DSS_") ? " aDSS DSS" : "";
         groups += aes ? " FIPS AES AES" + (suite.contains("_128_") ? 128 : 256) : " CHACHA20";
         groups += suite.contains("_GCM_") ? " AESGCM" : "";
-        // Only a CBC suite has a MAC of its own.
+        // Only CBC suites have a separate MAC.
         String mac = suite.substring(suite.lastIndexOf('_') + 1);
         groups += suite.contains("_CBC_") ? " CBC " + mac : "";
         groups += !mac.equals("SHA") ? " TLSv1.2" : ecdhe ? " SHA1 TLSv1 TLSv1.0" : " SHA1 SSLv3";
@@ -101,8 +101,8 @@ public final class CipherSuites {
         return suite.matches("TLS_(AES|CHACHA20)_.*");
     }
 
-    /// `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` is `ECDHE-RSA-AES256-GCM-SHA384` there; those of TLS
-    /// 1.3 have one name.
+    /// Returns the OpenSSL name: `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` becomes
+    /// `ECDHE-RSA-AES256-GCM-SHA384`. TLS 1.3 suites have the same name in both.
     private static String inOpenSsl(String suite) {
         return isOfTls13(suite)
                 ? suite

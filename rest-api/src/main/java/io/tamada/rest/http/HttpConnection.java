@@ -18,10 +18,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 
-/// One client's connection: answers its requests in order, on a virtual thread of its own.
+/// One client connection. Serves its requests in order on a dedicated virtual thread.
 ///
-/// Between requests it is idle, and may be closed from another thread. Every transfer runs under
-/// the [TransferGuard].
+/// Between requests it is idle and can be closed from another thread. Every transfer runs under the
+/// [TransferGuard].
 final class HttpConnection implements Runnable {
 
     private static final Logger LOG = System.getLogger(HttpConnection.class.getName());
@@ -30,10 +30,10 @@ final class HttpConnection implements Runnable {
 
     private static final long CLOSED = -1;
 
-    /// How much of a refused request is read before the connection is closed.
+    /// The maximum number of bytes of a rejected request to discard before closing the connection.
     private static final int DISCARD_BYTES_MAX = 4 << 20;
 
-    /// A longer body is not copied behind its head to be sent in one packet.
+    /// A body up to this size is sent with the headers in a single write.
     private static final int ONE_WRITE_MAX = 16 * 1024;
 
     private static final byte[] CONTINUE =
@@ -45,7 +45,7 @@ final class HttpConnection implements Runnable {
     private final InetSocketAddress client;
     private final AtomicLong idleSince;
 
-    /// What requests travel over: [#tcp], or TLS over it.
+    /// The socket that carries requests: [#tcp], or a TLS socket on top of it.
     private Socket socket;
 
     private boolean certified;
@@ -56,7 +56,7 @@ final class HttpConnection implements Runnable {
         this.tcp = tcp;
         this.socket = tcp;
         this.client = (InetSocketAddress) tcp.getRemoteSocketAddress();
-        this.idleSince = new AtomicLong(listener.nextTurn());
+        this.idleSince = new AtomicLong(listener.nextIdleOrder());
     }
 
     /// Lower for a connection that has been idle for longer; highest during a request.
@@ -79,7 +79,7 @@ final class HttpConnection implements Runnable {
         try {
             tcp.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "closing the connection from {0}: {1}", client, e);
+            LOG.log(Level.DEBUG, "could not close the connection from {0}: {1}", client, e);
         }
     }
 
@@ -109,7 +109,7 @@ final class HttpConnection implements Runnable {
     }
 
     private boolean becomeIdle() {
-        idleSince.set(listener.nextTurn());
+        idleSince.set(listener.nextIdleOrder());
         return !listener.isClosing();
     }
 
@@ -117,7 +117,7 @@ final class HttpConnection implements Runnable {
         return idleSince.getAndSet(BUSY) != CLOSED;
     }
 
-    /// TLS needs large buffers, so it begins only when the client has sent something.
+    /// TLS needs large buffers, so it starts only after the client has sent data.
     private void serveTls(SSLContext context) throws IOException {
         int first = tcp.getInputStream().read();
         if (first < 0 || !becomeBusy()) {
@@ -132,7 +132,8 @@ final class HttpConnection implements Runnable {
                                         true);
         socket = secure;
         HttpInput in = new HttpInput(secure.getInputStream());
-        // The handshake and the first request are one transfer, so that silent clients are limited.
+        // The handshake and the first request are one transfer, which limits clients that send
+        // nothing.
         if (guard.guarded(() -> handshake(secure) && exchange(in)) && becomeIdle()) {
             serve(in);
         }
@@ -147,7 +148,7 @@ final class HttpConnection implements Runnable {
         if (!settings.ciphers().isEmpty()) {
             parameters.setCipherSuites(settings.ciphers().toArray(String[]::new));
         }
-        // Without cafile no authority is trusted, as in Patroni. The JDK would trust public ones.
+        // Without cafile no CA is trusted, as in Patroni. The JDK would trust public CAs.
         boolean trusts = settings.cafile() != null;
         switch (settings.verifyClient()) {
             case NONE -> {}
@@ -169,9 +170,9 @@ final class HttpConnection implements Runnable {
         return true;
     }
 
-    /// Reads one request and answers it.
+    /// Reads one request and sends the response.
     ///
-    /// @return whether another one may follow
+    /// @return whether another request may follow
     private boolean exchange(HttpInput in) throws IOException {
         RequestHead head;
         try {
@@ -254,13 +255,14 @@ final class HttpConnection implements Runnable {
         }
     }
 
-    /// Sends in pieces, each with a time limit of its own. The body ends with the connection.
+    /// Sends a stream in parts, each with its own timeout. The body ends when the connection
+    /// closes.
     private void stream(byte[] head, Response.Stream stream) throws IOException {
         OutputStream out = socket.getOutputStream();
         try {
             out.write(head);
         } catch (IOException _) {
-            // The stream still has to run, and fail, to release what it holds.
+            // The stream must still run, and fail, to release its resources.
             abort();
         }
         try {
@@ -268,20 +270,20 @@ final class HttpConnection implements Runnable {
                 guard.begin();
                 out.write(text.getBytes(StandardCharsets.UTF_8));
                 if (!guard.end()) {
-                    throw new IOException("the reader is too slow");
+                    throw new IOException("the client is reading too slowly");
                 }
             });
         } catch (InterruptedException e) {
-            throw new IOException("the stream was ended", e);
+            throw new IOException("the stream was interrupted", e);
         } finally {
             guard.begin();
         }
     }
 
-    /// Ends the connection after its last answer.
+    /// Shuts the connection down after its last response.
     ///
-    /// @param unread the client may still be sending. Closing then would reset the connection,
-    ///   which can destroy the answer before the client has read it.
+    /// @param unread true if the client may still be sending. Closing immediately would reset the
+    ///   connection, which can discard the response before the client has read it.
     /// @return false
     private boolean finish(HttpInput in, boolean unread) throws IOException {
         socket.shutdownOutput();

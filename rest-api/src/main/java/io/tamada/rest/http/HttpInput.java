@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.net.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes that arrive on one connection, as lines and as blocks.
+/// Reads the input of one connection as lines and blocks.
 ///
 /// The buffer is small because every idle connection keeps one.
 final class HttpInput {
@@ -34,10 +34,10 @@ final class HttpInput {
         return start < end;
     }
 
-    /// Reads a line that ends with CRLF or, as scripts send it, with a bare LF.
+    /// Reads a line that ends with CRLF, or with a bare LF as some scripts send.
     ///
-    /// @return the line without its end, in ISO 8859-1; null when the input ends before it
-    /// @throws ProtocolException when it is too long, or holds a CR or NUL
+    /// @return the line without its terminator, decoded as ISO 8859-1; null at the end of the input
+    /// @throws ProtocolException if the line is too long or contains a CR or NUL
     @Nullable String line(int bytesMax) throws IOException {
         StringBuilder line = new StringBuilder(64);
         boolean afterCr = false;
@@ -47,7 +47,7 @@ final class HttpInput {
                 return line.toString();
             }
             if (afterCr || next == 0) {
-                throw new ProtocolException("a line holds a control character");
+                throw new ProtocolException("a line contains a control character");
             }
             afterCr = next == '\r';
             if (!afterCr && line.append((char) next).length() > bytesMax) {
@@ -58,7 +58,7 @@ final class HttpInput {
         if (line.isEmpty() && !afterCr) {
             return null;
         }
-        throw new EOFException("the input ends inside a line");
+        throw new EOFException("unexpected end of input in a line");
     }
 
     /// Copies exactly this many bytes.

@@ -26,15 +26,15 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The listener: accepts connections, and limits their number.
+/// The HTTP listener. Accepts connections and limits their number.
 ///
-/// The JDK's HTTP server is not used because it never answers a request whose lines end with a bare
-/// LF. Health checks written for Patroni send those.
+/// The JDK's HTTP server is not used because it never responds to a request whose lines end with a
+/// bare LF. Health checks written for Patroni send such requests.
 public final class HttpTransport implements AutoCloseable {
 
     private static final Logger LOG = System.getLogger(HttpTransport.class.getName());
 
-    /// The system property that replaces the limit on connections.
+    /// The system property that overrides the connection limit.
     public static final String CONNECTIONS_PROPERTY = "tamada.rest.connections";
 
     static final Duration IDLE_MAX = Duration.ofSeconds(30);
@@ -42,7 +42,7 @@ public final class HttpTransport implements AutoCloseable {
     /// An idle connection takes about 6 kB of the agent's small heap.
     private static final int CONNECTIONS_MAX = 2_048;
 
-    /// What the rest of the process may need, whatever clients take.
+    /// File descriptors reserved for the rest of the process.
     private static final int FILES_KEPT = 1_000;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
@@ -53,20 +53,20 @@ public final class HttpTransport implements AutoCloseable {
     private final TimeSource time;
     private final ExecutorService threads;
     private final TransferGuard guard;
-    private final KeptAlive keptAlive;
+    private final KeepAliveLimiter keepAliveLimiter;
     private final Thread acceptor;
     private final long connectionsMax = Long.getLong(CONNECTIONS_PROPERTY, connectionsMax());
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
-    private final AtomicLong turns = new AtomicLong();
+    private final AtomicLong idleOrder = new AtomicLong();
     private volatile Function<Request, Response> answers;
     private volatile RestSettings settings;
     private volatile boolean closing;
 
-    /// Binds and starts.
+    /// Binds the address and starts accepting connections.
     ///
     /// @param tls null for plain HTTP
-    /// @param answers must not throw
-    /// @throws IOException when the address can't be bound
+    /// @param answers the request handler; must not throw
+    /// @throws IOException if the address cannot be bound
     public HttpTransport(
             RestSettings settings,
             @Nullable SSLContext tls,
@@ -77,7 +77,7 @@ public final class HttpTransport implements AutoCloseable {
         this.settings = settings;
         this.tls = tls;
         this.time = time;
-        this.keptAlive = new KeptAlive(time, IDLE_MAX);
+        this.keepAliveLimiter = new KeepAliveLimiter(time, IDLE_MAX);
         InetSocketAddress address = settings.listen().toBind();
         if (address.isUnresolved()) {
             throw new UnresolvedAddressException();
@@ -89,7 +89,7 @@ public final class HttpTransport implements AutoCloseable {
         acceptor.start();
     }
 
-    /// A connection is an open file, of which a process may have so many.
+    /// Each connection uses a file descriptor, so the limit depends on the open file limit.
     private static long connectionsMax() {
         try (Stream<String> limits = Files.lines(Path.of("/proc/self/limits"))) {
             return limits.filter(line -> line.startsWith("Max open files"))
@@ -149,7 +149,7 @@ public final class HttpTransport implements AutoCloseable {
         return true;
     }
 
-    /// Sends other headers and answers from now on.
+    /// Applies new settings and a new handler to subsequent requests.
     public void use(RestSettings next, Function<Request, Response> nextAnswers) {
         settings = next;
         answers = nextAnswers;
@@ -176,20 +176,20 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     /// A number that orders connections by when they became idle.
-    long nextTurn() {
-        return turns.incrementAndGet();
+    long nextIdleOrder() {
+        return idleOrder.incrementAndGet();
     }
 
     boolean isClosing() {
         return closing;
     }
 
-    /// Whether this client's connection may stay open after an answer.
+    /// Returns whether this client's connection may stay open after a response.
     boolean keepsAlive(InetSocketAddress client) {
-        return !closing && (tls == null || keptAlive.admits(client));
+        return !closing && (tls == null || keepAliveLimiter.admits(client));
     }
 
-    /// Stops accepting, gives running requests a moment, closes all connections.
+    /// Stops accepting, waits briefly for requests in progress, and closes all connections.
     @Override
     public void close() {
         closing = true;
@@ -201,7 +201,7 @@ public final class HttpTransport implements AutoCloseable {
             threads.shutdown();
             boolean _ = threads.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "could not close the REST API's socket: {0}", e);
+            LOG.log(Level.WARNING, "could not close the REST API socket: {0}", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

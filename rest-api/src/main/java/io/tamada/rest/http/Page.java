@@ -2,13 +2,13 @@ package io.tamada.rest.http;
 
 import org.jspecify.annotations.Nullable;
 
-/// The page a request comes from, as a browser tells it. Other clients tell neither site nor
-/// origin.
+/// The browser headers that identify the page that sent a request. Other clients send neither site
+/// nor origin.
 ///
-/// @param site the header `Sec-Fetch-Site`: `same-origin` for a page from here. Browsers send it
-///   over HTTPS and to their own machine
-/// @param origin the header `Origin`: where the page is from, or `null` where that is hidden
-/// @param host the header `Host`: what the browser takes this member to be
+/// @param site the `Sec-Fetch-Site` header; `same-origin` for the console. Browsers send it over
+///   HTTPS and to localhost
+/// @param origin the `Origin` header: the page's origin, or the string `null` if it is hidden
+/// @param host the `Host` header: the name under which the browser reached this member
 public record Page(@Nullable String site, @Nullable String origin, @Nullable String host) {
 
     static final Page NONE = new Page(null, null, null);

@@ -11,15 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP request, apart from how it arrived.
+/// An HTTP request, independent of the transport.
 ///
-/// @param path as sent, without the query
-/// @param query name to first value; blank values don't count, but for [flags][#isAsked]
-/// @param remote who sent it
-/// @param authorization the header of that name; null when there is none
-/// @param clientCertificate the client proved who it is at the TLS handshake
-/// @param page the page in a browser that it comes from
-/// @param body reads what comes after the headers, once
+/// @param path the path, without the query
+/// @param query the first value of each parameter; blank values are omitted, except for
+///   [flags][#isAsked]
+/// @param remote the client address
+/// @param authorization the `Authorization` header; null if absent
+/// @param clientCertificate true if the client presented a valid certificate in the TLS handshake
+/// @param page the browser page that sent the request
+/// @param body reads the request body; can be used once
 public record Request(
         String method,
         String path,
@@ -30,7 +31,7 @@ public record Request(
         Page page,
         Body body) {
 
-    /// What can be asked for by its name alone, as in `?dry_run`.
+    /// Parameters that need no value, as in `?dry_run`.
     private static final Set<String> FLAGS =
             Set.of(
                     ReadEndpoints.FRESH,
@@ -42,17 +43,17 @@ public record Request(
         Read read(int bytesMax);
     }
 
-    /// What came of reading a body.
+    /// The result of reading a body.
     public sealed interface Read {
-        /// @param text as UTF-8
+        /// @param text the body, decoded as UTF-8
         record Complete(String text) implements Read {}
 
-        /// Neither a length nor chunks were announced.
+        /// The request has neither a Content-Length nor chunked encoding.
         record Absent() implements Read {}
 
         record TooLong() implements Read {}
 
-        /// It didn't arrive, not in time, or not as UTF-8.
+        /// The body was incomplete, timed out, or was not valid UTF-8.
         record Broken(String problem) implements Read {}
     }
 
@@ -60,7 +61,7 @@ public record Request(
         query = Map.copyOf(query);
     }
 
-    /// The same with a body that was read before.
+    /// Returns a copy with a body that has already been read.
     public Request with(Read read) {
         return new Request(
                 method, path, query, remote, authorization, clientCertificate, page, _ -> read);
@@ -70,14 +71,14 @@ public record Request(
         return query.get(name);
     }
 
-    /// True for `?name`, for `?name=true`, and for any other value but `false`.
+    /// Returns true for `?name`, and for `?name=VALUE` with any value except `false`.
     public boolean isAsked(String name) {
         return query.containsKey(name) && !"false".equals(query.get(name));
     }
 
-    /// Reads the raw query of an URL.
+    /// Parses the raw query of a URL.
     ///
-    /// @throws IllegalArgumentException for a broken percent escape
+    /// @throws IllegalArgumentException if a percent escape is invalid
     public static Map<String, String> query(@Nullable String raw) {
         if (raw == null || raw.isEmpty()) {
             return Map.of();

@@ -20,12 +20,12 @@ final class RequestBody {
         this.consumed = !head.isChunked() && head.contentLength() <= 0;
     }
 
-    /// True when nothing of it is left in the input, so that another request may follow.
+    /// Returns true if the body has been read completely, so that another request may follow.
     boolean isConsumed() {
         return consumed;
     }
 
-    /// Reads it; to be called once.
+    /// Reads the body. Call it only once.
     Request.Read read(int bytesMax) {
         if (!head.isChunked() && head.contentLength() < 0) {
             return new Request.Read.Absent();
@@ -40,14 +40,14 @@ final class RequestBody {
                 return new Request.Read.TooLong();
             }
             consumed = true;
-            // Strictly: with replacement characters a value would be stored changed.
+            // Decode strictly: replacement characters would change a stored value.
             return new Request.Read.Complete(
                     StandardCharsets.UTF_8
                             .newDecoder()
                             .decode(ByteBuffer.wrap(bytes.toByteArray()))
                             .toString());
         } catch (CharacterCodingException _) {
-            return new Request.Read.Broken("it is not UTF-8");
+            return new Request.Read.Broken("it is not valid UTF-8");
         } catch (IOException e) {
             return new Request.Read.Broken(String.valueOf(e.getMessage()));
         }
@@ -67,7 +67,7 @@ final class RequestBody {
                 return false;
             }
             if (!line(RequestHead.BYTES_MAX).isEmpty()) {
-                throw new ProtocolException("a chunk is longer than announced");
+                throw new ProtocolException("a chunk is longer than its declared size");
             }
         }
         int room = RequestHead.BYTES_MAX;

@@ -14,11 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The request line and the headers of an HTTP/1.0 or HTTP/1.1 request.
+/// The request line and headers of an HTTP/1.0 or HTTP/1.1 request.
 ///
-/// @param path decoded, with one slash at its start
-/// @param query not decoded; null for none
-/// @param headers the first value of each, by its name in lower case
+/// @param path the decoded path, with one leading slash
+/// @param query the raw query; null for none
+/// @param headers the first value of each header, by lowercase name
 record RequestHead(
         String method,
         String path,
@@ -37,10 +37,10 @@ record RequestHead(
     private static final Pattern REQUEST_LINE =
             Pattern.compile("(" + TOKEN + ")[ \\t]+(\\S+)[ \\t]+HTTP/1\\.(\\d)[ \\t]*");
 
-    /// Reads the next head.
+    /// Reads the next request line and headers.
     ///
-    /// @throws ProtocolException when it is malformed or too large
-    /// @throws EOFException when the input ends before it does
+    /// @throws ProtocolException if they are malformed or too large
+    /// @throws EOFException if the input ends prematurely
     static RequestHead read(HttpInput in) throws IOException {
         int room = BYTES_MAX;
         String line = in.line(room);
@@ -68,11 +68,11 @@ record RequestHead(
 
     private static URI target(String text) throws ProtocolException {
         try {
-            // In a URI a second slash would begin a host name.
+            // In a URI, a second slash would start a host name.
             URI target = new URI(text.startsWith("//") ? text.replaceFirst("/+", "/") : text);
             if (target.isOpaque()
                     || !(target.isAbsolute() || text.startsWith("/") || text.equals("*"))) {
-                throw new ProtocolException("the path does not begin with a slash");
+                throw new ProtocolException("the path does not start with a slash");
             }
             return target;
         } catch (URISyntaxException e) {
@@ -89,7 +89,7 @@ record RequestHead(
         for (int count = 0; count <= HEADERS_MAX; count++) {
             String line = in.line(room);
             if (line == null && !readOnly) {
-                throw new EOFException("the input ends inside the headers");
+                throw new EOFException("unexpected end of input in the headers");
             }
             if (line == null || line.isEmpty()) {
                 checkFraming(headers);
@@ -103,13 +103,14 @@ record RequestHead(
             }
             if (headers.putIfAbsent(name, line.substring(colon + 1).strip()) != null
                     && (name.equals(LENGTH) || name.equals(ENCODING))) {
-                throw new ProtocolException(name + " is given twice");
+                throw new ProtocolException(name + " is specified more than once");
             }
         }
         throw new ProtocolException("too many headers; the limit is " + HEADERS_MAX);
     }
 
-    /// There must be no doubt about where the body ends and the next request begins.
+    /// Rejects ambiguous framing: the end of the body and the start of the next request must be
+    /// certain.
     private static void checkFraming(Map<String, String> headers) throws ProtocolException {
         String length = headers.get(LENGTH);
         String encoding = headers.get(ENCODING);
@@ -118,7 +119,7 @@ record RequestHead(
         }
         if (encoding != null && (length != null || !encoding.equalsIgnoreCase("chunked"))) {
             throw new ProtocolException(
-                    "Transfer-Encoding must be chunked, and excludes Content-Length");
+                    "Transfer-Encoding must be chunked and cannot be combined with Content-Length");
         }
     }
 
@@ -131,7 +132,7 @@ record RequestHead(
         return headers.containsKey(ENCODING);
     }
 
-    /// The announced length of the body; -1 for none.
+    /// Returns the declared body length, or -1 if there is none.
     long contentLength() {
         String length = headers.get(LENGTH);
         return length == null ? -1 : Long.parseLong(length);

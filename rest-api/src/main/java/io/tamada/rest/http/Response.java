@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An answer, apart from how it is sent. Immutable, so that one answer may be sent many times.
+/// An HTTP response, independent of the transport. Immutable, so that it can be sent many times.
 public final class Response {
 
     private static final byte[] NOTHING = {};
@@ -36,21 +36,21 @@ public final class Response {
         this(status, contentType, body, headers, null);
     }
 
-    /// A body that goes on until its reader or this member leaves.
+    /// A body that continues until the client disconnects or the member stops.
     @FunctionalInterface
     public interface Stream {
-        /// Writes until the reader is gone, which the sink tells by an exception, or the thread is
+        /// Writes until the client disconnects, which makes the sink throw, or until the thread is
         /// interrupted.
         void writeTo(Sink out) throws IOException, InterruptedException;
     }
 
-    /// Where a stream goes. Each call sends all of the text, in bounded time.
+    /// The destination of a stream. Each call sends the whole text within a timeout.
     @FunctionalInterface
     public interface Sink {
         void write(String text) throws IOException;
     }
 
-    /// A status and no body.
+    /// Returns a response without a body.
     public static Response status(int status) {
         return new Response(status, PLAIN, NOTHING, Map.of());
     }
@@ -67,17 +67,17 @@ public final class Response {
                 Map.of());
     }
 
-    /// A resource as it is.
+    /// Returns a response with static content.
     public static Response bytes(String contentType, byte[] content) {
         return new Response(200, contentType, content, Map.of());
     }
 
-    /// A body that is written while it is read; for one request only.
+    /// Returns a streaming response, which can be used for one request only.
     public static Response stream(String contentType, Stream stream) {
         return new Response(200, contentType, NOTHING, Map.of(), stream);
     }
 
-    /// The same answer under another status.
+    /// Returns a copy with another status code.
     public Response under(int otherStatus) {
         return new Response(otherStatus, contentType, body, headers, stream);
     }
@@ -108,7 +108,7 @@ public final class Response {
         return headers;
     }
 
-    /// What is written while it is read; null for a body that is complete.
+    /// Returns the streaming body, or null if the body is complete.
     @Nullable Stream stream() {
         return stream;
     }
@@ -117,7 +117,7 @@ public final class Response {
         return body.length;
     }
 
-    /// The bytes themselves, not to be changed.
+    /// Returns the body without copying it. The caller must not modify it.
     byte[] body() {
         return body;
     }
@@ -126,13 +126,13 @@ public final class Response {
         return new String(body, StandardCharsets.UTF_8);
     }
 
-    /// Logs an internal error, and answers 500.
+    /// Logs an internal error and returns a 500 response.
     public static Response failed(Request request, Throwable e) {
         System.getLogger(Response.class.getName())
                 .log(
                         System.Logger.Level.ERROR,
                         "REST: " + request.method() + " " + request.path() + " failed",
                         e);
-        return text(500, "An error of this member's own, see its log");
+        return text(500, "Internal error; see the log of this member");
     }
 }

@@ -18,7 +18,7 @@ final class ResponseHead {
 
     private ResponseHead() {}
 
-    /// @param withLength false for a stream and for the answer to HEAD
+    /// @param withLength false for a stream and for a response to HEAD
     /// @param keepAlive whether the connection stays open
     static byte[] of(
             Response response,

@@ -11,17 +11,16 @@ import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 
-/// The server's side of TLS. A certificate that is renewed on disk is used by the next handshakes,
-/// without a restart.
+/// Server-side TLS. A certificate renewed on disk is used for new handshakes without a restart.
 public final class ServerTls {
 
-    /// Health checks make many handshakes, and not each of them has to read the files.
+    /// Health checks cause many handshakes, so the files are checked only at this interval.
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final RenewingFiles<SSLContext> contexts;
     private final SSLContext context;
 
-    /// @throws IOException when a file can't be read: which one, and why
+    /// @throws IOException if a file cannot be read; the message names the file and the cause
     public ServerTls(RestSettings.Tls settings, TimeSource time) throws IOException {
         Path certfile = settings.certfile();
         Path keyfile = Objects.requireNonNullElse(settings.keyfile(), certfile);
@@ -45,10 +44,10 @@ public final class ServerTls {
         return context;
     }
 
-    /// Uses the files as they are now.
+    /// Reloads the files.
     ///
-    /// @throws IOException when one can't be read: the former certificates stay in use
-    public void readAgain() throws IOException {
+    /// @throws IOException if a file cannot be read; the previous certificates remain in use
+    public void reload() throws IOException {
         contexts.refresh();
     }
 }

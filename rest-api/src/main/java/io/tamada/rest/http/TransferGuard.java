@@ -9,41 +9,42 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Ends transfers that take too long: a TLS handshake, a request that trickles in, an answer that
-/// nobody reads. Each keeps buffers of some 50 kB, so that only so many may go on at once: when
-/// there are more, the oldest makes room. Honest ones are over within milliseconds.
+/// Aborts slow transfers: a TLS handshake, a slowly sent request, or a response that the client
+/// does not read. Each transfer holds about 50 kB of buffers, so their number is limited, and the
+/// oldest is aborted when the limit is exceeded. Normal transfers take milliseconds.
 ///
-/// A transfer runs on a thread of its own; interrupting a thread that waits on a socket closes the
-/// socket. Time that the answer takes to be found is not counted: a restart may take minutes.
+/// Each transfer has its own thread, and interrupting a thread that is blocked on a socket closes
+/// the socket. The time spent handling the request is not counted: a restart can take minutes.
 public final class TransferGuard implements AutoCloseable {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration TICK = Duration.ofMillis(500);
 
-    /// Half requests of some thousand clients would otherwise fill the agent's small heap.
+    /// Without a limit, incomplete requests from a few thousand clients would fill the agent's
+    /// small heap.
     public static final int AT_ONCE_MAX = 256;
 
-    /// No limit runs at the moment.
+    /// No transfer is in progress.
     private static final long IDLE = 0;
 
-    /// The limit was passed, and the thread is being interrupted.
+    /// The timeout expired, and the thread is being interrupted.
     private static final long FIRED = 1;
 
     private final Set<Transfer> running = ConcurrentHashMap.newKeySet();
     private final AtomicLong arrived = new AtomicLong();
     private final AtomicInteger underWay = new AtomicInteger();
-    private final long limitLooks;
+    private final long limitTicks;
     private final Thread watcher;
     private volatile boolean closed;
 
     /// The watcher sleeps until a transfer runs.
     private volatile boolean asleep;
 
-    /// How often the watcher has looked, starting above the special values: time in a measure that
-    /// costs a request nothing to read.
-    private volatile long looks = FIRED + 1;
+    /// The number of watcher ticks, starting above the special values. Serves as a clock that is
+    /// cheap to read.
+    private volatile long ticks = FIRED + 1;
 
     TransferGuard(Duration limit) {
-        this.limitLooks = limit.dividedBy(LOOK_EVERY) + 1;
+        this.limitTicks = limit.dividedBy(TICK) + 1;
         this.watcher =
                 Thread.ofPlatform().daemon().name("rest-transfer-guard").unstarted(this::watch);
         watcher.start();
@@ -55,9 +56,9 @@ public final class TransferGuard implements AutoCloseable {
         boolean run() throws IOException;
     }
 
-    /// Runs a body under guard, its first transfer already begun.
+    /// Runs work under the guard and starts its first transfer.
     ///
-    /// @return whether the connection stays open: false also when a transfer took too long
+    /// @return whether the connection stays open; false if a transfer timed out
     boolean guarded(Work body) throws IOException {
         Transfer transfer =
                 new Transfer(Thread.currentThread(), arrived.incrementAndGet(), underWay);
@@ -67,7 +68,7 @@ public final class TransferGuard implements AutoCloseable {
         }
         CURRENT.set(transfer);
         try {
-            transfer.begin(looks + limitLooks);
+            transfer.begin(ticks + limitTicks);
             if (underWay.get() > AT_ONCE_MAX) {
                 makeRoom();
             }
@@ -79,7 +80,8 @@ public final class TransferGuard implements AutoCloseable {
         }
     }
 
-    /// Those whose answer is being looked for don't count: they hold no transfer up.
+    /// Aborts the oldest transfer. Requests that are being handled are not transferring and are
+    /// skipped.
     private void makeRoom() {
         running.stream()
                 .filter(Transfer::isUnderWay)
@@ -89,19 +91,19 @@ public final class TransferGuard implements AutoCloseable {
 
     private static final ThreadLocal<Transfer> CURRENT = new ThreadLocal<>();
 
-    /// The transfer on this thread is over.
+    /// Ends the current thread's transfer.
     ///
-    /// @return false when it was over time: the connection is lost
+    /// @return false if it timed out and the connection is lost
     boolean end() {
         Transfer transfer = CURRENT.get();
         return transfer == null || transfer.end();
     }
 
-    /// Another transfer begins on this thread.
+    /// Starts another transfer on the current thread.
     void begin() {
         Transfer transfer = CURRENT.get();
         if (transfer != null) {
-            transfer.begin(looks + limitLooks);
+            transfer.begin(ticks + limitTicks);
         }
     }
 
@@ -114,9 +116,9 @@ public final class TransferGuard implements AutoCloseable {
                 }
                 asleep = false;
             }
-            LockSupport.parkNanos(this, LOOK_EVERY.toNanos());
-            long now = looks + 1;
-            looks = now;
+            LockSupport.parkNanos(this, TICK.toNanos());
+            long now = ticks + 1;
+            ticks = now;
             running.forEach(transfer -> transfer.fireIfLate(now));
         }
     }
@@ -127,15 +129,15 @@ public final class TransferGuard implements AutoCloseable {
         LockSupport.unpark(watcher);
     }
 
-    /// What one thread does, of which only some stretches are transfers.
+    /// The transfer state of one thread, which alternates between transfers and other work.
     static final class Transfer {
         private final Thread thread;
         private final long number;
         private final AtomicInteger underWay;
         private final AtomicLong deadline = new AtomicLong(IDLE);
 
-        /// @param number higher than that of all that came before
-        /// @param underWay counts transfers that have begun and not ended
+        /// @param number a sequence number, higher than all earlier ones
+        /// @param underWay the counter of transfers in progress
         Transfer(Thread thread, long number, AtomicInteger underWay) {
             this.thread = thread;
             this.number = number;
@@ -166,7 +168,7 @@ public final class TransferGuard implements AutoCloseable {
             return first;
         }
 
-        /// One look at the deadline alone decides: by the next one another transfer may have begun.
+        /// Reads the deadline only once: another transfer could start before a second read.
         void fireIfLate(long now) {
             long at = deadline.get();
             if (now > at) {

@@ -1,4 +1,4 @@
-// Asks this member, over the same interface as everybody else.
+// Client for this member's REST API.
 
 import { signIn } from "./dialogs.js";
 
@@ -8,7 +8,7 @@ let credentials = null, user = null, asking = null, declined = false;
 
 export const signedInAs = () => user;
 
-// True when somebody was asked and told nothing: what is only shown asks no more then.
+// True if the user cancelled the sign-in dialog. Read requests then stop prompting.
 export const isAnonymous = () => declined;
 
 export function signOut() {
@@ -18,11 +18,11 @@ export function signOut() {
 async function send(path, method, body) {
   const headers = credentials ? { Authorization: credentials } : {};
   if (body !== null) headers["Content-Type"] = "application/json";
-  // Without the browser's own credentials: it would ask for them in a window of its own.
+  // Omit the browser's credentials, or it would show its own sign-in prompt.
   return fetch(".." + path, { method, headers, credentials: "omit", body: body === null ? undefined : JSON.stringify(body) });
 }
 
-// Asks who somebody is, once for all requests that wait for it. False when nobody tells.
+// Prompts for credentials, once for all waiting requests. Returns false if the user cancels.
 export async function identified() {
   asking ??= signIn().finally(() => { asking = null; });
   const given = await asking;
@@ -46,7 +46,7 @@ export async function ask(path, method = "GET", body = null) {
   return (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;
 }
 
-// What a member says, by way of this one.
+// Sends a request to another member through this one.
 export const askMember = (name, path) => ask(`/members/${encodeURIComponent(name)}/${path}`);
 
 export async function orNull(promise) {
@@ -55,7 +55,7 @@ export async function orNull(promise) {
 
 export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));
 
-// Gives a command, and waits for its end without keeping a connection open.
+// Sends a command and polls for its result, so that no connection stays open.
 export async function command(path, method, body) {
   const begun = await ask(path + "?async=true", method, body);
   for (;;) {
@@ -66,23 +66,23 @@ export async function command(path, method, body) {
   }
 }
 
-// Calls back for each event, for ever, and when the stream was opened or lost.
-export async function follow(told) {
+// Calls the listener for each event, and when the stream opens or closes. Reconnects forever.
+export async function follow(listener) {
   for (;;) {
     try {
       const response = await send("/events", "GET", null);
       if (!response.ok) throw new Refused(response.statusText);
-      told();
+      listener();
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       for (let rest = "";;) {
         const { value, done } = await reader.read();
         if (done) break;
         const lines = (rest + value).split("\n");
         rest = lines.pop();
-        for (const line of lines) if (line.startsWith("event: ")) told();
+        for (const line of lines) if (line.startsWith("event: ")) listener();
       }
-    } catch { /* it is told below */ }
-    told();
+    } catch { /* the listener is called below */ }
+    listener();
     await pause(1000);
   }
 }

@@ -1,4 +1,4 @@
-// Line charts of the last hour, drawn as SVG. They can be read off with the pointer and with the arrow keys.
+// Line charts of the last hour, drawn as SVG. The pointer and the arrow keys select a sample.
 
 import { bytes, clock, lsn } from "./format.js";
 import { make } from "./page.js";
@@ -15,7 +15,7 @@ export function lagSeries(samples, names) {
     name === s.leader || !(name in s.members) ? null : Math.max(0, s.position - s.members[name])) }));
 }
 
-// Bytes of WAL written per second, between one sample and the one before, and up to where.
+// Bytes of WAL written per second, between consecutive samples, with the position reached.
 export function walSeries(samples) {
   return [{ name: "written", colour: "wal", notes: samples.map(s => ` up to ${lsn(s.position)}`), values: samples.map((s, i) => {
     if (i === 0) return null;
@@ -62,12 +62,12 @@ export function draw(box, title, samples, series, suffix) {
     cursor.setAttribute("visibility", i === null ? "hidden" : "visible");
     if (i !== null) for (const end of ["x1", "x2"]) cursor.setAttribute(end, x(i));
     output.replaceChildren(...(samples.length ? [make("span", { class: "quiet" }, i === null ? "now" : clock(samples[index].at)),
-      ...readings(index).map(([s, reading]) => make("span", { class: `key ${s.colour}` }, reading))] : ["nothing yet"]));
+      ...readings(index).map(([s, reading]) => make("span", { class: `key ${s.colour}` }, reading))] : ["no data yet"]));
   };
   box.replaceChildren(svg);
   box.previousElementSibling.querySelector("output")?.remove();
   box.previousElementSibling.append(output);
-  box.setAttribute("aria-label", `${title}: ${samples.length ? `now ${readings(samples.length - 1).map(([, r]) => r).join(", ") || "unknown"}; scale up to ${bytes(most)}${suffix}` : "nothing yet"}`);
+  box.setAttribute("aria-label", `${title}: ${samples.length ? `now ${readings(samples.length - 1).map(([, r]) => r).join(", ") || "unknown"}; scale up to ${bytes(most)}${suffix}` : "no data yet"}`);
 
   let chosen = null;
   const choose = i => read(chosen = i);

@@ -1,4 +1,4 @@
-// What can be done from here: each with the questions that tamadactl asks before it does the same.
+// The console's commands. Each asks for the same confirmation as tamadactl.
 
 import { ask, command, orNull, Refused } from "./api.js";
 import { dialog, field, input, paragraph } from "./dialogs.js";
@@ -7,11 +7,11 @@ import { make } from "./page.js";
 import { isLeader } from "./topology.js";
 
 const of = (member, action) => `/members/${encodeURIComponent(member.name)}/${action}`;
-const moment = control => control.value ? new Date(control.value).toISOString() : undefined;
+const timestamp = control => control.value ? new Date(control.value).toISOString() : undefined;
 
-// state: what is known now. done: is told what came of a command.
+// state: the current cluster state. done: receives the result of a command.
 export function commands(state, done) {
-  // Shows the dialog, and tells what `go` answered.
+  // Shows the dialog, and reports the result of `go`.
   async function confirmed(title, body, goText, go, danger) {
     let answer = "";
     if (await dialog(title, body, goText, async () => { answer = await go(); }, danger)) done(answer);
@@ -21,14 +21,14 @@ export function commands(state, done) {
     const others = (state.cluster?.members ?? []).filter(m => !isLeader(m));
     const behind = m => typeof m.lag === "number" ? `${bytes(m.lag)} behind` : "lag unknown";
     const options = others.map(m => {
-      const option = new Option(`${m.name} – ${m.state}, ${behind(m)}${m.tags?.nofailover ? ", never leads (nofailover)" : ""}`, m.name);
+      const option = new Option(`${m.name} – ${m.state}, ${behind(m)}${m.tags?.nofailover ? ", not eligible (nofailover)" : ""}`, m.name);
       option.disabled = Boolean(m.tags?.nofailover);
       option.selected = m.name === chosen;
       return option;
     });
     const select = make("select", {}, ...options);
-    // In pause, and when nobody leads, somebody has to choose.
-    if (!state.live.paused && state.live.leader) select.prepend(new Option("the best one", "", !chosen, !chosen));
+    // When the cluster is paused or has no leader, the user must choose the candidate.
+    if (!state.live.paused && state.live.leader) select.prepend(new Option("Best available candidate", "", !chosen, !chosen));
     return select;
   }
 
@@ -38,24 +38,24 @@ export function commands(state, done) {
       const candidate = choices(member && !isLeader(member) ? member.name : null);
       if (!leader) {
         return confirmed("Failover", [
-          paragraph("Nobody leads. The member you choose becomes the leader, whether or not it has everything that was written."),
+          paragraph("The cluster has no leader. The selected member is promoted even if it is missing committed transactions, which can cause data loss."),
           field("New leader", candidate)], "Fail over", () => command("/failover", "POST", { candidate: candidate.value }), true);
       }
       const at = input("datetime-local");
       return confirmed(`Switchover from ${leader}`, [
-        paragraph("Clients can't write for a moment while the leadership moves."),
+        paragraph("Writes are briefly unavailable during the switchover."),
         field("New leader", candidate),
-        ...(state.live.paused ? [] : [field("When", at, "Empty: now")])],
-      "Switch over", () => command("/switchover", "POST", { leader, candidate: candidate.value || undefined, scheduled_at: moment(at) }));
+        ...(state.live.paused ? [] : [field("Scheduled time", at, "Leave empty to start now")])],
+      "Switch over", () => command("/switchover", "POST", { leader, candidate: candidate.value || undefined, scheduled_at: timestamp(at) }));
     },
 
-    cancelSwitchover: () => confirmed("Cancel the switchover", [paragraph("The leader stays where it is.")],
+    cancelSwitchover: () => confirmed("Cancel the switchover", [paragraph("The scheduled switchover is removed. The leader does not change.")],
       "Cancel the switchover", () => ask("/switchover", "DELETE")),
 
     pause() {
       const paused = state.live?.paused;
-      return confirmed(paused ? "Resume" : "Pause", [paragraph(paused ? "Automatic failover is on again."
-        : "No automatic failover until it is resumed: a primary that dies stays dead.")], paused ? "Resume" : "Pause",
+      return confirmed(paused ? "Resume" : "Pause", [paragraph(paused ? "Resuming enables automatic failover again."
+        : "Automatic failover is disabled until you resume. A failed primary is not restarted or replaced.")], paused ? "Resume" : "Pause",
       async () => { await ask("/config", "PATCH", { pause: paused ? null : true }); return paused ? "Resumed." : "Paused."; });
     },
 
@@ -63,22 +63,22 @@ export function commands(state, done) {
       const pending = input("checkbox"), at = input("datetime-local");
       const timeout = input("number", { min: 1, placeholder: "as configured" });
       return confirmed(`Restart ${member.name}`, [
-        paragraph(isLeader(member) ? "This is the leader: clients can't write while it restarts." : "Its clients lose their connections."),
+        paragraph(isLeader(member) ? "This member is the leader. Writes are unavailable during the restart." : "Clients connected to this member are disconnected."),
         field("Only if a restart is pending", pending),
-        field("When", at, "Empty: now"),
-        field("Seconds that the start may take", timeout)],
+        field("Scheduled time", at, "Leave empty to start now"),
+        field("Start timeout in seconds", timeout)],
       "Restart", async () => `${member.name}: ${await command(of(member, "restart"), "POST", {
-        restart_pending: pending.checked || undefined, schedule: moment(at), timeout: timeout.value ? Number(timeout.value) : undefined })}`);
+        restart_pending: pending.checked || undefined, schedule: timestamp(at), timeout: timeout.value ? Number(timeout.value) : undefined })}`);
     },
 
-    cancelRestart: member => confirmed(`Cancel the restart of ${member.name}`, [paragraph("It goes on as it is.")],
+    cancelRestart: member => confirmed(`Cancel the restart of ${member.name}`, [paragraph("The scheduled restart is removed. PostgreSQL keeps running.")],
       "Cancel the restart", async () => `${member.name}: ${await ask(of(member, "restart"), "DELETE")}`),
 
     reinitialize(member) {
       const name = input("text", { autocomplete: "off", spellcheck: "false" }), fromLeader = input("checkbox");
       return confirmed(`Reinitialize ${member.name}`, [
-        paragraph("All data of this replica is removed and copied again from another member."),
-        field("Copy from the leader itself", fromLeader),
+        paragraph("The data directory of this replica is removed and cloned again from another member."),
+        field("Clone from the leader", fromLeader),
         field(`Type ${member.name} to confirm`, name)],
       "Reinitialize", async () => {
         if (name.value !== member.name) throw new Refused(`The name does not match: ${member.name}`);
@@ -88,11 +88,11 @@ export function commands(state, done) {
 
     async config() {
       const before = await orNull(ask("/config"));
-      if (before === null) return done("The configuration can't be read now.");
+      if (before === null) return done("Could not read the configuration. Try again later.");
       const text = make("textarea", { spellcheck: "false" });
       text.value = JSON.stringify(before, null, 2);
       let patch = {}, checked = null;
-      const edited = await dialog("Configuration of the cluster", [field("As JSON", text)], "Show the change", async () => {
+      const edited = await dialog("Dynamic configuration", [field("JSON", text)], "Show the change", async () => {
         patch = mergePatch(before, parsed(text.value));
         if (Object.keys(patch).length === 0) throw new Refused("Nothing was changed.");
         checked = await ask("/config?dry_run=true", "PATCH", patch);
@@ -108,14 +108,14 @@ export function commands(state, done) {
 
 function parsed(text) {
   let result;
-  try { result = JSON.parse(text); } catch (problem) { throw new Refused(`Not JSON: ${problem.message}`); }
-  if (!isObject(result)) throw new Refused("It must be an object: { … }");
+  try { result = JSON.parse(text); } catch (problem) { throw new Refused(`Invalid JSON: ${problem.message}`); }
+  if (!isObject(result)) throw new Refused("The configuration must be a JSON object: { … }");
   return result;
 }
 
 const isObject = value => value !== null && typeof value === "object" && !Array.isArray(value);
 
-// What turns one document into the other, as PATCH takes it.
+// Returns the merge patch that turns one document into the other.
 function mergePatch(before, after) {
   const patch = {};
   for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
@@ -128,7 +128,7 @@ function mergePatch(before, after) {
   return patch;
 }
 
-// Each setting that changes, with what it was and what it will be.
+// Returns a table of the changed settings with their current and new values.
 function changes(before, patch, path = []) {
   const rows = [];
   const visit = (old, change, names) => {
@@ -140,6 +140,6 @@ function changes(before, patch, path = []) {
   visit(before, patch, path);
   const cell = value => value === undefined || value === null ? make("td", { class: "quiet" }, "not set") : make("td", {}, JSON.stringify(value));
   return make("table", { class: "changes" },
-    make("thead", {}, make("tr", {}, ...["Setting", "Now", "Then"].map(name => make("th", { scope: "col" }, name)))),
+    make("thead", {}, make("tr", {}, ...["Setting", "Current value", "New value"].map(name => make("th", { scope: "col" }, name)))),
     make("tbody", {}, ...rows.map(([name, old, value]) => make("tr", {}, make("th", { scope: "row" }, name), cell(old), cell(value)))));
 }

@@ -1,28 +1,28 @@
-// The console: shows what this member knows of its cluster as it happens. What it is made of is in the files beside this one.
+// Entry point of the console: shows this member's live view of the cluster.
 
 import { ask, askMember, follow, identified, isAnonymous, orNull, pause, signedInAs, signOut } from "./api.js";
 import { draw, lagSeries, walSeries } from "./charts.js";
 import { commands } from "./commands.js";
 import { showHistory, showJournal } from "./history.js";
 import { $, say, show } from "./page.js";
-import { isWell, notices, showLease, showMembers } from "./topology.js";
+import { isHealthy, notices, showLease, showMembers } from "./topology.js";
 
 const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
 
-// Members that are gone don't answer for seconds; the page doesn't wait for them.
+// Requests to unreachable members take seconds to fail. The page renders without waiting for them.
 const OTHERS_WITHIN = 300;
 
-// live: what this member says of this moment. lives: what each says. leaderAt: when the leader was last asked.
+// live: this member's /live document. lives: that of each member. leaderAt: when the leader was last queried.
 const state = { live: null, cluster: null, lives: {}, leaderAt: 0 };
 
-const actions = commands(state, answer => { tell(answer); soon(); });
+const actions = commands(state, answer => { showMessage(answer); soon(); });
 
-function tell(text) {
+function showMessage(text) {
   say("message-text", text);
   $("message").hidden = !text;
 }
 
-// ---- looking
+// ---- refreshing
 
 async function refresh() {
   const [live, cluster, history] = await Promise.all([orNull(ask("/live")), orNull(ask("/cluster")), orNull(ask("/history"))]);
@@ -33,7 +33,7 @@ async function refresh() {
   state.cluster = cluster;
   state.lives = Object.fromEntries(names.map(name => [name, state.lives[name]]));
   know(live.name, live);
-  await Promise.race([Promise.all(names.map(lookAt)), pause(OTHERS_WITHIN)]);
+  await Promise.race([Promise.all(names.map(refreshMember)), pause(OTHERS_WITHIN)]);
   showAll();
   showHistory(history ?? []);
   refreshJournal();
@@ -46,7 +46,7 @@ function know(name, live) {
 
 const asked = new Set();
 
-async function lookAt(name) {
+async function refreshMember(name) {
   if (asked.has(name)) return;
   asked.add(name);
   know(name, await orNull(name === state.live.name ? ask("/live") : askMember(name, "live")));
@@ -54,17 +54,17 @@ async function lookAt(name) {
 }
 
 function lost() {
-  health("bad", isAnonymous() ? "Sign in to see the cluster" : "This member does not answer; trying again…");
+  health("bad", isAnonymous() ? "Sign in to see the cluster" : "This member is not responding; retrying…");
 }
 
 function showAll() {
   const { live, cluster } = state, members = cluster?.members ?? [];
   say("scope", live.scope);
   document.title = `${live.scope} – Tamada`;
-  const well = members.filter(isWell).length;
+  const healthy = members.filter(isHealthy).length;
   const found = notices(cluster, state.lives, live.name, actions);
-  health(!live.leader || !live.store.reachable ? "bad" : well < members.length || live.paused ? "warn" : "good",
-    [live.leader ? `${live.leader} leads` : "nobody leads", `${well} of ${members.length} members well`,
+  health(!live.leader || !live.store.reachable ? "bad" : healthy < members.length || live.paused ? "warn" : "good",
+    [live.leader ? `${live.leader} is the leader` : "no leader", `${healthy} of ${members.length} members healthy`,
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
   show("notices", found);
   showMembers(cluster, state.lives, live.name, actions);
@@ -84,9 +84,9 @@ function showReader() {
   $("reader").hidden = !user && !isAnonymous();
 }
 
-// The lease runs between two looks, too.
+// The lease is polled more often than the rest of the page.
 function refreshLease() {
-  if (state.live?.leader && !document.hidden) lookAt(state.live.leader);
+  if (state.live?.leader && !document.hidden) refreshMember(state.live.leader);
 }
 
 // ---- the journal of one member
@@ -110,15 +110,15 @@ async function refreshCharts() {
   const trend = document.hidden ? null : await orNull(ask("/trend"));
   if (trend === null) return;
   const samples = trend.samples, names = [...new Set(samples.flatMap(s => Object.keys(s.members)))].sort();
-  draw($("lag-chart"), "Lag behind the primary", samples, lagSeries(samples, names), "");
+  draw($("lag-chart"), "Replication lag", samples, lagSeries(samples, names), "");
   draw($("wal-chart"), "WAL written", samples, walSeries(samples), "/s");
 }
 
-// ---- life
+// ---- startup and timers
 
 let refreshing = null, again = false;
 
-// At most one look at a time, and one more afterwards when something happened meanwhile.
+// Runs one refresh at a time, and one more if an event arrived during it.
 async function soon() {
   if (refreshing) { again = true; return; }
   refreshing = refresh();
@@ -129,7 +129,7 @@ async function soon() {
 $("switchover").addEventListener("click", () => state.live && actions.switchover());
 $("pause").addEventListener("click", () => state.live && actions.pause());
 $("config").addEventListener("click", () => actions.config());
-$("message-close").addEventListener("click", () => tell(""));
+$("message-close").addEventListener("click", () => showMessage(""));
 $("whose").addEventListener("change", refreshJournal);
 $("reader").addEventListener("click", async () => {
   if (signedInAs()) signOut(); else await identified();

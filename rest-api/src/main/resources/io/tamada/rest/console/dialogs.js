@@ -1,8 +1,8 @@
-// Asks people.
+// Modal dialogs.
 
 import { $, make } from "./page.js";
 
-// Shows a dialog; resolves to true once `go` has succeeded, to false when it was left.
+// Shows a dialog; resolves to true once `go` has succeeded, to false when it is cancelled.
 export function dialog(title, body, goText, go, danger = false) {
   return new Promise(resolve => {
     const box = $("dialog"), form = box.querySelector("form"), button = $("dialog-go");
@@ -19,7 +19,7 @@ export function dialog(title, body, goText, go, danger = false) {
       if (box.open) box.close();
       resolve(result);
     };
-    // The event comes late: the dialog before this one may have caused it.
+    // The close event is asynchronous, so it may belong to the previous dialog.
     box.onclose = () => { if (!box.open) leave(false); };
     $("dialog-cancel").onclick = () => leave(false);
     form.onsubmit = async event => {
@@ -50,14 +50,14 @@ export function field(label, control, hint = null) {
   return make("label", { class: control.type === "checkbox" ? "choice" : null }, ...inside, hint && make("small", {}, hint));
 }
 
-// A dialog above the one that is open. Resolves to user and password, or to null.
+// Shows the sign-in dialog on top of any open dialog. Resolves to user and password, or to null.
 export function signIn() {
   return new Promise(resolve => {
     const user = input("text", { autocomplete: "username", required: true });
     const password = input("password", { autocomplete: "current-password" });
     const box = make("dialog", { "aria-labelledby": "sign-in-title" },
       make("form", { method: "dialog", onsubmit: event => { event.preventDefault(); box.close("ok"); } },
-        make("h2", { id: "sign-in-title" }, "This needs a user and password"),
+        make("h2", { id: "sign-in-title" }, "Authentication required"),
         field("User", user), field("Password", password),
         make("div", { class: "buttons" },
           make("button", { type: "button", onclick: () => box.close() }, "Cancel"),

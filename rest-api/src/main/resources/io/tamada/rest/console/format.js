@@ -1,4 +1,4 @@
-// Values as people read them.
+// Formats values for display.
 
 export function bytes(value) {
   const units = ["B", "kB", "MB", "GB", "TB"];
@@ -16,7 +16,7 @@ export function lsn(value) {
   return `${(number >> 32n).toString(16)}/${(number & 0xffffffffn).toString(16)}`.toUpperCase();
 }
 
-// Date and time of this browser's place.
+// Date and time in the browser's locale and time zone.
 export function when(iso) {
   const date = new Date(iso);
   return isNaN(date) ? String(iso) : date.toLocaleString([], { dateStyle: "medium", timeStyle: "medium" });

@@ -1,4 +1,4 @@
-// Who led when, and why it changed: PostgreSQL's history, explained by the journals of the two members concerned.
+// Leader changes: PostgreSQL's timeline history, explained by the journals of the old and new leader.
 
 import { askMember, orNull } from "./api.js";
 import { ago, clock, lsn, when } from "./format.js";
@@ -6,78 +6,78 @@ import { make, show } from "./page.js";
 
 const SHOWN = 20;
 
-// What a member does while nothing happens, in its journal.
+// Journal rules of a member in steady state.
 const STEADY = /^(leads|follows)/;
 
-// Rules by which a leader gives way, and what that is called.
-const GAVE_WAY = {
+// Rules by which a leader steps down, with the label shown for each.
+const STEP_DOWN_LABELS = {
   hand_over: "Switchover", leave_stops: "Handover", leave_releases: "Handover", release_crashed: "Failover", release_cannot_start: "Failover",
   hung: "Failover", start_too_slow: "Failover", stop_before_edge: "Failover", fence_at_edge: "Failover", demote_without_watchdog: "Failover",
   release_without_data: "Failover", release_broken_data: "Failover", release_down_in_pause: "Failover", cannot_promote: "Failover",
 };
 
-// By timeline. What a journal said of the past stays as it is; of what has just begun there is more to come.
+// Explanations, cached by timeline. A recent change is fetched again because its journal entries may be incomplete.
 const stories = new Map();
 const FRESH = 5000;
 
 const keyOf = change => `${change.timeline} ${change.at}`;
 
-// The steps that a member took since it was last quiet, until then. silent: who was asked in vain, and isn't again.
-async function stepsOf(name, quietly, until, silent) {
-  const entries = silent.has(name) ? null : await orNull(askMember(name, `journal?limit=40&until=${encodeURIComponent(until)}`));
+// Returns a member's decisions from its last steady state up to `until`. Members in `unreachable` are not queried again.
+async function stepsOf(name, steady, until, unreachable) {
+  const entries = unreachable.has(name) ? null : await orNull(askMember(name, `journal?limit=40&until=${encodeURIComponent(until)}`));
   if (entries === null) {
-    silent.add(name);
+    unreachable.add(name);
     return [];
   }
-  return entries.slice(Math.max(0, entries.findLastIndex(e => quietly.test(e.rule)))).map(entry => ({ ...entry, name }));
+  return entries.slice(Math.max(0, entries.findLastIndex(e => steady.test(e.rule)))).map(entry => ({ ...entry, name }));
 }
 
-async function storyOf({ before, at, leader: after }, silent) {
-  const won = await stepsOf(after, /^follows/, at, silent);
+async function storyOf({ before, at, leader: after }, unreachable) {
+  const won = await stepsOf(after, /^follows/, at, unreachable);
   const former = before ?? won.map(e => /^(\S+) leads/.exec(e.seen)?.[1]).find(name => name && name !== after);
-  // Its clock may differ a little.
+  // Allow for clock skew between the members.
   const soonAfter = new Date(Date.parse(at) + 1000).toISOString();
-  const lost = former && former !== after ? await stepsOf(former, /^leads/, soonAfter, silent) : [];
-  // What the former leader did long before has nothing to do with it: it may have been restarted since.
+  const lost = former && former !== after ? await stepsOf(former, /^leads/, soonAfter, unreachable) : [];
+  // Ignore much older entries: the former leader may have been restarted since then.
   const near = lost.filter(e => Date.parse(at) - Date.parse(e.at) < 120_000);
   const steps = [...won, ...near].filter(e => !STEADY.test(e.rule)).sort((a, b) => a.at < b.at ? -1 : 1);
   return { former, steps, ...cause(former, after, won, near) };
 }
 
 function cause(former, after, won, lost) {
-  const gave = lost.find(e => e.rule in GAVE_WAY);
-  if (gave?.rule === "hand_over") return { kind: "Switchover", why: `${former} handed over to ${after}, as asked.` };
-  if (gave) return { kind: GAVE_WAY[gave.rule], why: `${former}: ${gave.decision}` };
-  if (won.some(e => e.rule === "clear_won_request")) return { kind: "Failover", why: `Somebody made ${after} the leader.` };
+  const gave = lost.find(e => e.rule in STEP_DOWN_LABELS);
+  if (gave?.rule === "hand_over") return { kind: "Switchover", why: `${former} handed over to ${after}, as requested.` };
+  if (gave) return { kind: STEP_DOWN_LABELS[gave.rule], why: `${former}: ${gave.decision}` };
+  if (won.some(e => e.rule === "clear_won_request")) return { kind: "Failover", why: `Manual failover to ${after}.` };
   const race = won.findLast(e => e.rule === "win_race");
-  const silent = race?.because.find(line => line.startsWith(`${former} `));
-  if (silent) return { kind: "Failover", why: `${silent}. ${after} had everything that was known to be written.` };
-  return { kind: won.length ? "Failover" : "Change", why: won.length ? `The lease of ${former ?? "the leader"} had run out.` : "" };
+  const reason = race?.because.find(line => line.startsWith(`${former} `));
+  if (reason) return { kind: "Failover", why: `${reason}. ${after} had all known WAL.` };
+  return { kind: won.length ? "Failover" : "Change", why: won.length ? `The lease of ${former ?? "the leader"} expired.` : "" };
 }
 
-let changes = [], telling = false;
+let changes = [], explaining = false;
 
 export async function showHistory(history) {
   changes = history.slice(-SHOWN).map(([timeline, end, reason, at, leader], i, all) =>
     ({ timeline, end, reason, at, leader, before: all[i - 1]?.[4] ?? null })).reverse();
   render();
-  if (telling) return;
-  telling = true;
-  try { await tell(); } finally { telling = false; }
+  if (explaining) return;
+  explaining = true;
+  try { await explain(); } finally { explaining = false; }
 }
 
-async function tell() {
-  const silent = new Set();
+async function explain() {
+  const unreachable = new Set();
   for (const change of changes) {
     if (!change.at || !change.leader || stories.get(keyOf(change))?.complete) continue;
     const complete = Date.now() - Date.parse(change.at) > FRESH;
-    stories.set(keyOf(change), { ...await storyOf(change, silent), complete });
+    stories.set(keyOf(change), { ...await storyOf(change, unreachable), complete });
     render();
   }
 }
 
 function render() {
-  show("history", changes.length ? changes.map(item) : [make("li", { class: "quiet" }, "The same member has led since the cluster was made.")]);
+  show("history", changes.length ? changes.map(item) : [make("li", { class: "quiet" }, "No leader changes since the cluster was created.")]);
 }
 
 function item(change) {
@@ -92,7 +92,7 @@ function item(change) {
     make("details", { "data-key": `change ${change.timeline}` },
       make("summary", {}, `Step by step${former ? ` from ${former}` : ""} to ${change.leader ?? "?"}`),
       make("ol", { class: "steps" }, ...(story?.steps ?? []).map(step)),
-      make("p", { class: "quiet" }, `Timeline ${change.timeline} ended at ${lsn(change.end)}; PostgreSQL says: ${change.reason}`)));
+      make("p", { class: "quiet" }, `Timeline ${change.timeline} ended at ${lsn(change.end)}; reason recorded by PostgreSQL: ${change.reason}`)));
 }
 
 function step(entry, i, all) {

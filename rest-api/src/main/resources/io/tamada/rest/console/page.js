@@ -1,8 +1,8 @@
-// What the page is made of. Texts only ever become text, never markup.
+// DOM helpers. Strings are always inserted as text, never as markup.
 
 export const $ = id => document.getElementById(id);
 
-// An element with properties (`class`, `data-…` and `aria-…` as attributes, `on…` as listeners) and what is in it.
+// Creates an element with properties (`class`, `data-…` and `aria-…` as attributes, `on…` as listeners) and children.
 export function make(kind, properties = {}, ...content) {
   const node = document.createElement(kind);
   for (const [name, value] of Object.entries(properties)) {
@@ -14,12 +14,12 @@ export function make(kind, properties = {}, ...content) {
   return node;
 }
 
-// Live regions are only touched when they say something new: else a screen reader would repeat them.
+// Updates a live region only if its text changed. Otherwise a screen reader would repeat it.
 export function say(id, text) {
   if ($(id).textContent !== text) $(id).textContent = text;
 }
 
-// Replaces what is in a node. What had the keyboard has it again afterwards, and open details stay open.
+// Replaces a node's children, preserving the keyboard focus and open details elements.
 export function show(id, nodes) {
   const keyOf = node => node?.closest?.("[data-key]")?.dataset.key;
   const focused = $(id).contains(document.activeElement) ? keyOf(document.activeElement) : null;

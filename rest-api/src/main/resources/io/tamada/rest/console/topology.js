@@ -1,15 +1,15 @@
-// The members as cards: who leads, who follows whom, and how far.
+// Member cards: roles, replication topology and lag.
 
 import { bytes, seconds, when } from "./format.js";
 import { $, make, say, show } from "./page.js";
 
 export const isLeader = member => member.role === "leader" || member.role === "standby_leader";
-export const isWell = member => isLeader(member) ? member.state === "running" : member.state === "streaming";
+export const isHealthy = member => isLeader(member) ? member.state === "running" : member.state === "streaming";
 
 const ROLES = { leader: "Leader", standby_leader: "Standby leader", sync_standby: "Sync standby",
   quorum_standby: "Quorum standby", replica: "Replica" };
 
-// The leader first; every other one after whom it replicates from.
+// The leader first, then each replica after its upstream member.
 function ordered(members) {
   const leader = members.find(isLeader);
   const names = new Set(members.map(m => m.name));
@@ -29,7 +29,7 @@ function ordered(members) {
   return result;
 }
 
-// lives: what members say of this moment, by name. actions: what to call for a member's buttons.
+// lives: the members' /live documents by name. actions: the handlers for a member's buttons.
 export function showMembers(cluster, lives, self, actions) {
   const all = ordered(cluster ? cluster.members : []);
   const card = ([member, depth]) => cardOf(member, depth, lives[member.name], member.name === self, actions);
@@ -42,13 +42,13 @@ function cardOf(member, depth, live, isSelf, actions) {
   const leads = isLeader(member);
   const button = (text, action) => make("button", { type: "button", "data-key": `${text} ${member.name}`,
     "aria-label": `${text.replace("…", "")} ${member.name}`, onclick: () => action(member) }, text);
-  const health = isWell(member) ? "good" : /fail|crash|stopped/.test(member.state) ? "bad" : "warn";
+  const health = isHealthy(member) ? "good" : /fail|crash|stopped/.test(member.state) ? "bad" : "warn";
   const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-depth": Math.min(depth, 4) },
     make("div", { class: "card" },
       make("div", { class: "name" },
         make("h3", {}, member.name),
         make("span", { class: "role" }, ROLES[member.role] || member.role),
-        isSelf && make("span", { class: "quiet", title: "This page comes from this member" }, "this one")),
+        isSelf && make("span", { class: "quiet", title: "This member serves the console" }, "this member")),
       make("p", { class: "state" }, doing(member, live)),
       leads ? leaseOf() : lagOf(member),
       facts(member, live),
@@ -59,10 +59,10 @@ function cardOf(member, depth, live, isSelf, actions) {
   return card;
 }
 
-// The state, and the work that goes on.
+// The state and the running task.
 function doing(member, live) {
   const task = live?.task && `${live.task}${live.task_detail ? ` (${live.task_detail})` : ""}`;
-  return [member.state, task, member.pending_restart && "needs a restart"].filter(part => part).join(" · ");
+  return [member.state, task, member.pending_restart && "pending restart"].filter(part => part).join(" · ");
 }
 
 function facts(member, live) {
@@ -77,7 +77,7 @@ function lagOf(member) {
   return make("p", { class: "lag" }, make("strong", {}, known ? bytes(member.lag) : "unknown"), " behind");
 }
 
-// ---- the lease as it runs
+// ---- lease countdown
 
 function leaseOf() {
   const ring = document.createElementNS("http://www.w3.org/2000/svg", "svg");
@@ -94,7 +94,7 @@ function leaseOf() {
     make("p", {}, make("strong", { id: "lease-left" }), make("span", { id: "lease-text", class: "quiet" }, "lease")));
 }
 
-// live: what the leader said; at: when, by this page's own clock.
+// live: the leader's /live document; at: when it was received, on the page's clock.
 export function showLease(live, at) {
   const meter = $("lease");
   if (!meter) return;
@@ -108,27 +108,27 @@ export function showLease(live, at) {
   ring.style.strokeDasharray = `${100 * left / meter.max} 100`;
   ring.classList.toggle("short", left < meter.low);
   say("lease-left", lease ? seconds(left) : "–");
-  say("lease-text", lease ? `left of a lease of ${lease.ttl_ms / 1000} s` : "its lease can't be asked for now");
+  say("lease-text", lease ? `until lease expiry (ttl ${lease.ttl_ms / 1000} s)` : "lease status unavailable");
 }
 
-// ---- what somebody should know
+// ---- notices
 
-// Settings that wait for a restart of this member.
+// Parameter changes that require a restart of this member.
 function changesOf(member) {
   return Object.entries(member.pending_restart_reason ?? {}).map(([name, c]) => `${name} from ${c.old_value} to ${c.new_value}`).join(", ");
 }
 
-// Sentences with a button each, the most urgent first.
+// Returns the notices, most urgent first. Each may have a button.
 export function notices(cluster, lives, self, actions) {
   const live = lives[self], result = [];
   const add = (kind, text, button = null, action = null) => result.push(make("li", { class: kind, "data-key": text },
     make("span", {}, text), button && make("button", { type: "button", onclick: action }, button)));
-  if (!live.store.reachable) add("bad", `The store is silent; what is shown is ${seconds(live.store.age_ms ?? 0)} old.`);
-  if (!live.leader) add("bad", "Nobody leads: clients can't write.", live.paused ? "Choose a leader…" : null, () => actions.switchover());
+  if (!live.store.reachable) add("bad", `The DCS is unreachable; the data shown is ${seconds(live.store.age_ms ?? 0)} old.`);
+  if (!live.leader) add("bad", "The cluster has no leader; writes are unavailable.", live.paused ? "Choose a leader…" : null, () => actions.switchover());
   for (const [name, said] of Object.entries(lives)) {
     if (said?.alarm) add("bad", `${name}: ${said.alarm}`);
-    if (said?.watchdog_failed) add("bad", `${name} can't lead: it has no usable watchdog or storage, or its data has diverged.`);
-    if (said?.failsafe_active) add("warn", `${name} goes on without the store, in failsafe mode.`);
+    if (said?.watchdog_failed) add("bad", `${name} cannot become the leader: it has no usable watchdog or storage, or its data has diverged.`);
+    if (said?.failsafe_active) add("warn", `${name} is running in failsafe mode because the DCS is unreachable.`);
   }
   if (live.paused) add("warn", "Paused: no automatic failover.", "Resume…", actions.pause);
   const planned = cluster?.scheduled_switchover;

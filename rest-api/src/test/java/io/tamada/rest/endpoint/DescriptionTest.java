@@ -27,33 +27,47 @@ class DescriptionTest {
 
     private static final String INTRODUCTION =
             """
-            # REST interface
+            # REST API
 
-            What a member answers over HTTP. Paths, codes and documents are Patroni's; `/journal`, `/live`, `/trend`, `/events`,
-            `/members`, `/operations`, `/console` and `/openapi.json` are Tamada's own. Every GET also answers HEAD and OPTIONS, with the same
-            status and no body. Reads come from a snapshot that the engine publishes: they wait for nothing, unless `fresh` asks for
-            another look, and go on while the store or PostgreSQL is silent. What changes something (marked *guarded*) asks for the source address, the client
-            certificate, and user and password, each where `restapi` configures it. With `restapi.authenticate_reads: true` what
-            *shows insides* asks for the last two as well, and health checks answer their status alone to who doesn't have them.
-            A guarded request from a page in a browser that is not the member's own console is refused with 403
-            ([why](security.md#pages-in-a-browser)).
+            Every member serves this API. Paths, status codes and documents are compatible with Patroni's. `/journal`, `/live`,
+            `/trend`, `/events`, `/members`, `/operations`, `/pooler`, `/console` and `/openapi.json` are Tamada extensions.
 
-            Every guarded request takes `async=true`: it is then answered with 202 as soon as it has begun, and `Location` names the
-            `/operations/{id}` that tells what came of it. Who has sent a hundred wrong passwords gets 429 until a moment later.
+            Every GET endpoint also supports HEAD and OPTIONS, with the same status code and no body. Reads are served from a
+            snapshot that the HA engine publishes, so they keep working while the DCS or PostgreSQL is unreachable. A read waits
+            only when it probes PostgreSQL first, as with the `fresh` parameter.
 
-            Any other path in which a word begins with `standby-leader`, `leader`, `primary`, `master`, `read-write`, `replica`,
-            `read-only` or `health` runs that health check, as in Patroni: `/healthz` is `/health`. The rest answer 404, a method that
-            a path doesn't know 405, a body that is too long 413. Lines of a request may end with CRLF or a bare LF.
+            ## Access control
+
+            | Endpoints | Checks |
+            |---|---|
+            | Marked *protected* | Source address, client certificate, and user name and password, each if configured in `restapi` |
+            | Marked *protected read* | Client certificate, and user name and password, only with `restapi.authenticate_reads: true` |
+            | Health checks | None. With `restapi.authenticate_reads: true`, an unauthenticated client gets the status code without a body |
+
+            A protected request from a browser page is rejected with 403 unless the page is the member's own console or its origin
+            is in `restapi.trusted_origins` (see [Security](security.md#pages-in-a-browser)). After 100 failed authentication
+            attempts, a client address is limited to two attempts per second; further attempts get 429.
+
+            ## Asynchronous commands
+
+            Every protected endpoint except `/failsafe` accepts `async=true`. It then returns 202 as soon as the command starts.
+            The `Location` header names the `/operations/{id}` endpoint that reports the result.
+
+            ## Other paths and limits
+
+            As in Patroni, any other path with a word that starts with `standby-leader`, `leader`, `primary`, `master`, `read-write`,
+            `replica`, `read-only` or `health` runs that health check: `/healthz` is `/health`. All remaining paths return 404.
+            An unsupported method returns 405, and a body that is too large returns 413. Request lines can end with CRLF or a bare LF.
 
             | Limit | Value |
             |---|---|
             | Request line and headers | 16 kB, 100 headers |
-            | Body | 1 MB |
-            | Time to send a request, or to read an answer | 10 s |
-            | Time that a connection may be idle | 30 s |
-            | Connections | 2048, fewer with a low limit on open files; the longest idle one is closed for a new one |
+            | Request body | 1 MB |
+            | Time to send a request or read a response | 10 s |
+            | Idle connection timeout | 30 s |
+            | Connections | 2048, or fewer if the open file limit is low. At the limit, a new connection replaces the one idle for longest |
 
-            This file is printed from the routes by `DescriptionTest`; a member serves the same as `/openapi.json`.
+            This page is generated from the routes by `DescriptionTest`. Every member serves the same description at `/openapi.json`.
             """;
 
     private final FakeNode node = new FakeNode();
@@ -91,8 +105,8 @@ class DescriptionTest {
             text.append(
                     switch (route.guard()) {
                         case OPEN -> "`\n\n";
-                        case SHOWS_INSIDES -> "` (shows insides)\n\n";
-                        case CHANGES_STATE, MEMBERS_IN_NEED -> "` (guarded)\n\n";
+                        case READS_DETAILS -> "` (protected read)\n\n";
+                        case CHANGES_STATE, FAILSAFE -> "` (protected)\n\n";
                     });
             text.append(operation.summary()).append('\n');
             if (operation.body() != null) {
@@ -131,7 +145,7 @@ class DescriptionTest {
         Map<Boolean, List<Routes.Described>> byReading =
                 routes.described().stream()
                         .collect(Collectors.partitioningBy(r -> r.method().equals("GET")));
-        Set<Guard> forReaders = Set.of(Guard.OPEN, Guard.SHOWS_INSIDES);
+        Set<Guard> forReaders = Set.of(Guard.OPEN, Guard.READS_DETAILS);
         assertThat(byReading.get(true)).allMatch(r -> forReaders.contains(r.guard()));
         assertThat(byReading.get(false)).noneMatch(r -> forReaders.contains(r.guard()));
     }

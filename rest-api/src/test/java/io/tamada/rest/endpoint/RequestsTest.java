@@ -37,7 +37,7 @@ class RequestsTest {
                 .isInstanceOfSatisfying(
                         Schedules.Result.At.class,
                         at ->
-                                assertThat(at.moment().toInstant())
+                                assertThat(at.timestamp().toInstant())
                                         .isEqualTo(Instant.parse("2050-01-01T10:00:00Z")));
     }
 
@@ -129,9 +129,9 @@ class RequestsTest {
                         + " Switchover target and source are the same",
                 "SWITCHOVER | false | {\"leader\": 5} | leader: must be the name of a member",
                 "SWITCHOVER | false | {\"leader\": \"a\", \"max_gap\": \"soon\"} |"
-                        + " max_gap: must be whole seconds, at least 1, of a switchover",
+                        + " max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover",
                 "FAILOVER | false | {\"candidate\": \"a\", \"max_gap\": 5} |"
-                        + " max_gap: must be whole seconds, at least 1, of a switchover",
+                        + " max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover",
             })
     void switchoversAreRefused(
             SwitchoverRequests.Action action, boolean paused, String body, String text) {

@@ -6,10 +6,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Which TLS connections may stay open after an answer. Each keeps buffers of some 50 kB for as
-/// long as it is open, idle or not, so that there are only so many; the others are closed as soon
-/// as they were answered.
-final class KeptAlive {
+/// Limits the number of TLS keep-alive connections. Each holds about 50 kB of buffers while it is
+/// open, even when idle. Connections above the limit are closed after their response.
+final class KeepAliveLimiter {
 
     static final int MOST = 100;
 
@@ -17,13 +16,13 @@ final class KeptAlive {
     private final long forgottenAfterNanos;
     private final Map<InetSocketAddress, Long> usedAt = new HashMap<>();
 
-    /// @param idleAtMost after which the server closes a connection that nobody uses
-    KeptAlive(TimeSource time, Duration idleAtMost) {
+    /// @param idleAtMost the time after which the server closes an idle connection
+    KeepAliveLimiter(TimeSource time, Duration idleAtMost) {
         this.time = time;
         this.forgottenAfterNanos = idleAtMost.multipliedBy(2).toNanos();
     }
 
-    /// @param client address and port, by which a connection is told
+    /// @param client the address and port that identify the connection
     synchronized boolean admits(InetSocketAddress client) {
         long now = time.nanos();
         usedAt.values().removeIf(last -> now - last > forgottenAfterNanos);

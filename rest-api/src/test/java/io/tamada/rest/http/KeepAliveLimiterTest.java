@@ -8,10 +8,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class KeptAliveTest {
+class KeepAliveLimiterTest {
 
     private final ManualTime time = new ManualTime();
-    private final KeptAlive connections = new KeptAlive(time, Duration.ofSeconds(30));
+    private final KeepAliveLimiter connections = new KeepAliveLimiter(time, Duration.ofSeconds(30));
 
     private boolean admits(int port) {
         return connections.admits(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -19,7 +19,7 @@ class KeptAliveTest {
 
     @Test
     void onlySoManyStayOpenUntilOthersHaveBeenIdle() {
-        for (int port = 1; port <= KeptAlive.MOST; port++) {
+        for (int port = 1; port <= KeepAliveLimiter.MOST; port++) {
             assertThat(admits(port)).isTrue();
         }
         assertThat(admits(1000)).isFalse();

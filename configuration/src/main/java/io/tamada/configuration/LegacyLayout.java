@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Settings that were elsewhere in files of long ago: taken to where they belong now, unless there
-/// is something.
-final class OldLayout {
+/// Moves settings from their legacy locations to the current ones, unless those are already set.
+final class LegacyLayout {
 
     private static final List<String> USE_REWIND = List.of("postgresql", "use_pg_rewind");
 
@@ -33,16 +32,16 @@ final class OldLayout {
         return new Move(List.of(from.split("\\.")), List.of(to.split("\\.")));
     }
 
-    private OldLayout() {}
+    private LegacyLayout() {}
 
-    /// The same settings in today's places, each remembering where it was written.
+    /// Returns the settings in the current layout, keeping their source locations.
     ///
-    /// @param stores the sections of the stores that there are
+    /// @param stores the section names of the available DCS providers
     static PlacedDocument modern(PlacedDocument given, Set<String> stores) {
         PlacedDocument result = given;
         for (String outer : stores) {
             for (String inner : stores) {
-                result = freed(result, outer, inner);
+                result = unnested(result, outer, inner);
             }
         }
         boolean rewinds =
@@ -67,9 +66,9 @@ final class OldLayout {
                 : result;
     }
 
-    /// A store that names the servers of another one once had its section inside that one's, and
-    /// shared the rest with it.
-    private static PlacedDocument freed(PlacedDocument given, String outer, String inner) {
+    /// In the legacy layout, a DCS that discovers the servers of another DCS was nested in that
+    /// section and shared its other settings.
+    private static PlacedDocument unnested(PlacedDocument given, String outer, String inner) {
         if (!(at(given, List.of(outer, inner)) instanceof Map<?, ?>)) {
             return given;
         }
@@ -110,7 +109,7 @@ final class OldLayout {
         return new PlacedDocument(given.source(), document, spots);
     }
 
-    /// A value at a path, and nothing else.
+    /// Returns a document that contains only this value at this path.
     static ConfigDocument tree(List<String> path, @Nullable Object value) {
         Map<String, @Nullable Object> root = new LinkedHashMap<>();
         root.put(

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class OldLayoutTest {
+class LegacyLayoutTest {
 
     private static final String TODAY =
             """
@@ -57,7 +57,7 @@ class OldLayoutTest {
                         "node.yml",
                         "keeper: {use_ssl: true, finder: {hosts: [a], port: 80}}\n",
                         new Findings());
-        PlacedDocument modern = OldLayout.modern(given, Set.of("finder", "keeper"));
+        PlacedDocument modern = LegacyLayout.modern(given, Set.of("finder", "keeper"));
         assertThat(modern.document().root())
                 .isEqualTo(
                         Map.of(

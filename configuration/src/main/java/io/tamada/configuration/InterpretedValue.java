@@ -10,17 +10,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the value of one setting means, following Patroni.
+/// The effective value of one setting, interpreted as in Patroni.
 ///
-/// A value that does not fit is refused only where Patroni cannot run with it, or where a
-/// substitute would be unsafe. Elsewhere it is replaced by what Patroni makes of it.
+/// An invalid value is rejected only if Patroni cannot run with it, or if a substitute would be
+/// unsafe. Otherwise it is replaced by the value that Patroni would use.
 ///
-/// @param value the value in force; null for the default
-/// @param severity null when there is nothing to report
-/// @param remark what is done with the value; empty when it is refused or used as written
-record Reading(@Nullable Object value, @Nullable Severity severity, String remark) {
+/// @param value the effective value; null for the default
+/// @param severity null if there is nothing to report
+/// @param remark how the value is handled; empty if it is rejected or used as written
+record InterpretedValue(@Nullable Object value, @Nullable Severity severity, String remark) {
 
-    /// Settings and sections whose wrong values do not stop the agent.
+    /// Settings and sections in which invalid values do not prevent the agent from starting.
     private static final List<String> TOLERATED =
             List.of(
                     "thread_pool_size",
@@ -45,8 +45,8 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
                     "postgresql.replication",
                     "postgresql.pg_rewind");
 
-    /// Flags that only a proper boolean switches on: Patroni parses `nostream` that way, and the
-    /// others delete data or skip a security check.
+    /// Flags that only a valid boolean enables. Patroni parses `nostream` that way, and the others
+    /// delete data or skip a security check.
     private static final Set<String> STRICT_FLAGS =
             Set.of(
                     "tags.nostream",
@@ -55,7 +55,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
                     "postgresql.remove_data_directory_on_diverged_timelines",
                     "postgresql.remove_data_directory_on_missing_wal");
 
-    /// Flags for which Patroni takes any text, including `'false'`, as true.
+    /// Flags for which Patroni treats any string, including `'false'`, as true.
     private static final Set<String> TRUE_IF_TEXT =
             Set.of(
                     "tags.nofailover",
@@ -75,31 +75,31 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
     private static final int PERMISSION_BITS = 511;
     private static final String DEFAULT = "the default is used";
 
-    /// Reads a value that is given for a setting.
-    static Reading of(Setting setting, @Nullable Object given) {
+    /// Interprets the configured value of a setting.
+    static InterpretedValue of(Setting setting, @Nullable Object given) {
         if (setting.name().equals("watchdog.mode")
                 && (given == null || !setting.type().accepts(given))) {
             return replaced("off");
         }
         if (given == null) {
             return setting.name().startsWith("restapi.authentication.")
-                    ? invalid("None", "the text None is used, as in Patroni")
+                    ? invalid("None", "the string None is used, as in Patroni")
                     : accepted(null);
         }
-        Object value = spelledOut(setting, given);
+        Object value = normalized(setting, given);
         if (value == null || setting.type().accepts(value)) {
             return isQuotedFalse(setting, value)
-                    ? new Reading(
+                    ? new InterpretedValue(
                             value,
                             Severity.NOTICE,
-                            "read as false, while Patroni reads any quoted text as true; remove the quotes")
+                            "interpreted as false, but Patroni treats any quoted string as true; remove the quotes")
                     : accepted(value);
         }
         if (isRestCredential(setting) && value instanceof String) {
-            return invalid(value, "it is used as it is");
+            return invalid(value, "it is used as written");
         }
         if (isEmpty(value) && setting.need() != Need.REQUIRED && !isCredential(setting)) {
-            // A tag that is given overrides the corresponding priority, even when it is empty.
+            // A tag that is present overrides the corresponding priority, even if it is empty.
             boolean tag =
                     setting.name().startsWith("tags.") && setting.type() instanceof ValueType.Flag;
             return tag ? replaced(false) : invalid(null, "it is ignored");
@@ -107,7 +107,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
         return substitute(setting, value);
     }
 
-    /// Whether the value stands for "not set" to Patroni, which tests most settings for truth.
+    /// Returns whether Patroni treats the value as unset. It tests most settings for truthiness.
     static boolean isEmpty(Object value) {
         return switch (value) {
             case String text -> text.isBlank();
@@ -118,8 +118,8 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
         };
     }
 
-    /// The same value in the one notation that the parts of the agent understand.
-    private static @Nullable Object spelledOut(Setting setting, Object value) {
+    /// Normalizes a value to the notation that the agent's components expect.
+    private static @Nullable Object normalized(Setting setting, Object value) {
         ValueType type = setting.type();
         if (type.equals(AgentSettings.LEVEL) && value instanceof Long number) {
             return LEVELS.get(Math.clamp(Math.ceilDiv(number, 10) - 1, 0, LEVELS.size() - 1));
@@ -145,7 +145,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
         return value instanceof Boolean || value instanceof Double ? PythonText.of(value) : value;
     }
 
-    private static Reading substitute(Setting setting, Object value) {
+    private static InterpretedValue substitute(Setting setting, Object value) {
         String name = setting.name();
         if (setting.layer() == Layer.DYNAMIC) {
             return invalid(null, DEFAULT);
@@ -157,7 +157,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
         boolean tolerated =
                 TOLERATED.stream().anyMatch(each -> (name + ".").startsWith(each + "."));
         if (!tolerated || name.equals("tags")) {
-            return new Reading(value, Severity.REFUSED, "");
+            return new InterpretedValue(value, Severity.REFUSED, "");
         }
         OptionalLong number = Values.integer(value);
         if (setting.type() instanceof ValueType.Amount range && number.isPresent()) {
@@ -178,7 +178,7 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
                 && !Values.bool(value).orElse(true);
     }
 
-    /// To drop one of these would leave the REST API, or requests to it, without a password.
+    /// Ignoring one of these would leave the REST API, or requests to it, without a password.
     private static boolean isRestCredential(Setting setting) {
         return setting.name().matches("(restapi|ctl)\\.authentication\\..*");
     }
@@ -187,15 +187,15 @@ record Reading(@Nullable Object value, @Nullable Severity severity, String remar
         return isRestCredential(setting) || setting.name().equals("restapi.auth");
     }
 
-    private static Reading accepted(@Nullable Object value) {
-        return new Reading(value, null, "");
+    private static InterpretedValue accepted(@Nullable Object value) {
+        return new InterpretedValue(value, null, "");
     }
 
-    private static Reading replaced(Object value) {
+    private static InterpretedValue replaced(Object value) {
         return invalid(value, value + " is used");
     }
 
-    private static Reading invalid(@Nullable Object value, String remark) {
-        return new Reading(value, Severity.INVALID, remark);
+    private static InterpretedValue invalid(@Nullable Object value, String remark) {
+        return new InterpretedValue(value, Severity.INVALID, remark);
     }
 }
