@@ -12,7 +12,7 @@
   <artifactId>tamada-citus</artifactId>
 
   <name>Tamada for Citus</name>
-  <description>Clusters of several groups: the coordinator's table of nodes follows whoever leads each of them</description>
+  <description>Citus support: keeps the coordinator's pg_dist_node in sync with the leader of each group</description>
 
   <properties>
     <module.name>io.tamada.citus</module.name>

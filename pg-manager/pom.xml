@@ -12,13 +12,13 @@
   <artifactId>tamada-pg-manager</artifactId>
 
   <name>Tamada PostgreSQL manager</name>
-  <description>PostgreSQL on this machine: processes, configuration files, replication, rewind, bootstrap</description>
+  <description>Manages the local PostgreSQL server: processes, configuration files, replication, rewind, bootstrap</description>
 
   <properties>
     <module.name>io.tamada.pg</module.name>
     <!-- Much of the build waits for this module. -->
     <tests.forks>2</tests.forks>
-    <!-- Where there is no C compiler: the agent then warns that it has no lease guard. -->
+    <!-- Set to true if there is no C compiler. The agent then warns that it has no lease guard. -->
     <lease-guard.skip>false</lease-guard.skip>
   </properties>
 
@@ -35,7 +35,7 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
-    <!-- Annotations in the driver's classes: the compiler warns when it can't find them. -->
+    <!-- Annotations in the driver's classes: the compiler warns when it cannot find them. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>

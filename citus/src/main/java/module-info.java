@@ -1,5 +1,4 @@
-/// Clusters that Citus spreads over several groups of members: the coordinator's table of nodes
-/// follows whoever leads each group.
+/// Citus support: keeps the coordinator's `pg_dist_node` in sync with the leader of each group.
 module io.tamada.citus {
     requires static org.jspecify;
     requires transitive io.tamada.ha;

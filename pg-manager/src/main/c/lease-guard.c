@@ -1,6 +1,6 @@
-// lease-guard: stops PostgreSQL before a leader's lease can be given to another, when the agent doesn't.
+// lease-guard: stops PostgreSQL before the leader lease expires if the agent fails to, which prevents split-brain.
 //
-// The agent starts it and publishes in a file until when the server may be writable. The guard outlives the agent; a guard that a
+// The agent starts it and publishes in a file until when the server may accept writes. The guard outlives the agent; a guard that a
 // later agent starts replaces it. All times are readings of CLOCK_BOOTTIME in nanoseconds.
 #include "servers.h"
 
@@ -25,24 +25,24 @@
 #define MILLISECOND INT64_C(1000000)
 #define SECOND (1000 * MILLISECOND)
 
-// How often the file is read when nothing is due: arming, and a lease that was made shorter, are seen by then.
-#define LOOK (250 * MILLISECOND)
-// How often is looked whether what was struck is gone.
-#define STRIKING (5 * MILLISECOND)
-// How often is looked whether the agent starts what may not run.
-#define SUSPECTING (50 * MILLISECOND)
+// How often the file is read when no deadline is near. Arming and a shortened lease are noticed within this time.
+#define POLL_INTERVAL (250 * MILLISECOND)
+// How often to check whether the signalled processes have exited.
+#define EXIT_POLL_INTERVAL (5 * MILLISECOND)
+// How often to check whether the agent has restarted the fenced server.
+#define RESTART_POLL_INTERVAL (50 * MILLISECOND)
 
-// What the agent publishes. The file holds two records of fixed width, written in turn: a torn one doesn't hide the one before.
+// The file holds two fixed-width records, written alternately, so a torn write leaves the previous record readable.
 #define RECORD_WIDTH 128
 #define SUMMED_WIDTH 99
 #define RECORD_FORMAT "lease-guard 1 %20" SCNu64 " %20" SCNd64 " %c %20" SCNd64 " %20" SCNd64 " %8" SCNx32
 
 struct record {
-    uint64_t sequence;  // the higher one counts
-    int64_t generation; // of the guard that is to stay; older ones end
+    uint64_t sequence;  // the record with the higher number is current
+    int64_t generation; // identifies the current guard; older guards exit
     bool armed;
-    int64_t ask_at;     // when the server is asked to stop at once
-    int64_t kill_at;    // when whatever is left is killed
+    int64_t ask_at;     // when to request an immediate shutdown
+    int64_t kill_at;    // when to kill the remaining processes
 };
 
 static const char *record_path;
@@ -56,8 +56,8 @@ static int64_t now(void) {
     return time.tv_sec * SECOND + time.tv_nsec;
 }
 
-// Writes a line as the agent's log has them, unless that could block: then nobody reads it.
-static void __attribute__((format(printf, 2, 3))) say(const char *level, const char *format, ...) {
+// Writes a line in the agent's log format. Drops it if the write could block.
+static void __attribute__((format(printf, 2, 3))) log_line(const char *level, const char *format, ...) {
     char line[512];
     struct timespec wall;
     struct tm local;
@@ -80,7 +80,7 @@ static void __attribute__((format(printf, 2, 3))) say(const char *level, const c
     }
 }
 
-// ---- what is published ----------------------------------------------------------------------------------------------------
+// ---- the state file -------------------------------------------------------------------------------------------------------
 
 // FNV-1a
 static uint32_t checksum(const char *text, size_t length) {
@@ -119,9 +119,9 @@ static bool read_file(int file, struct record *newest) {
     return found;
 }
 
-// Reads what is published now. Where the file was replaced, the new one counts; where it is gone, the one that is still open.
-// Leaves *record as it is when there is nothing to be read.
-static bool look(struct record *record) {
+// Reads the current record. Uses the new file if it was replaced, and the open one if it was deleted.
+// Leaves *record unchanged if nothing can be read.
+static bool read_state(struct record *record) {
     int file = open(record_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
     if (file >= 0 && read_file(file, record)) {
         if (record_file >= 0) {
@@ -138,7 +138,7 @@ static bool look(struct record *record) {
 
 // ---- waiting --------------------------------------------------------------------------------------------------------------
 
-// Sleeps until then, suspended time included; an agent that ends wakes.
+// Sleeps until the given time, including time in suspend. Wakes early if the agent exits.
 static void wait_until(int64_t then, bool agent_lives) {
     struct itimerspec at = {.it_value = {.tv_sec = then / SECOND, .tv_nsec = then % SECOND}};
     timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, NULL);
@@ -155,49 +155,49 @@ static int64_t earlier(int64_t a, int64_t b) {
     return a < b ? a : b;
 }
 
-// True when the agent has published something else since: it may be allowed to start the server again.
+// True if the agent has published a newer record, which may allow it to start the server again.
 static bool is_outdated(const struct record *record) {
     struct record latest = *record;
-    look(&latest);
+    read_state(&latest);
     return latest.sequence != record->sequence;
 }
 
-// ---- striking -------------------------------------------------------------------------------------------------------------
+// ---- fencing --------------------------------------------------------------------------------------------------------------
 
-// Stops the server: at once but orderly while there is time, by force after that.
-// Returns when to be called again.
-static int64_t strike(const struct record *record, int64_t at) {
-    static int64_t struck_for;
+// Stops the server: by immediate shutdown while there is time, then by SIGKILL.
+// Returns the time of the next call.
+static int64_t fence(const struct record *record, int64_t at) {
+    static int64_t fenced_for;
     static bool gone;
-    bool first = struck_for != record->ask_at;
+    bool first = fenced_for != record->ask_at;
     if (first) {
-        struck_for = record->ask_at;
+        fenced_for = record->ask_at;
         gone = false;
     }
     if (gone && signal_servers(0) > 0 && is_outdated(record)) {
         return at;
     }
-    // One that is started anew after its time gets no time at all.
+    // A server that is restarted after the deadline is killed immediately.
     bool by_force = at >= record->kill_at || gone;
     int alive = signal_servers(by_force ? SIGKILL : first ? SIGQUIT : 0);
     if (first && alive > 0) {
-        say("WARNING", "the lease ends and was not renewed: stopping PostgreSQL%s", by_force ? " by force" : "");
+        log_line("WARNING", "the leader lease was not renewed and is about to expire: stopping PostgreSQL%s", by_force ? " with SIGKILL" : "");
     }
     if (alive > 0) {
         gone = false;
-        return at + STRIKING;
+        return at + EXIT_POLL_INTERVAL;
     }
     if (!gone && !first) {
-        say("WARNING", "PostgreSQL is stopped");
+        log_line("WARNING", "PostgreSQL is stopped");
     }
     gone = true;
-    return at + SUSPECTING;
+    return at + RESTART_POLL_INTERVAL;
 }
 
 // ---- the process ----------------------------------------------------------------------------------------------------------
 
-// Whatever makes a late wake-up less likely, as far as it is allowed.
-static void become_urgent(void) {
+// Reduces the risk of a late wake-up, as far as privileges allow.
+static void raise_priority(void) {
     struct sched_param lowest = {.sched_priority = 1};
     if (sched_setscheduler(0, SCHED_FIFO, &lowest) != 0) {
         setpriority(PRIO_PROCESS, 0, -20);
@@ -212,8 +212,8 @@ static void become_urgent(void) {
     }
 }
 
-// Away from the agent's terminal, session and working directory. Only the agent ends the guard: by the file, or by SIGKILL.
-static void stand_alone(void) {
+// Detaches from the agent's terminal, session and working directory. Only the state file or SIGKILL ends the guard.
+static void detach(void) {
     setsid();
     for (int i = 0; i < 4; i++) {
         signal((int[]){SIGTERM, SIGINT, SIGHUP, SIGPIPE}[i], SIG_IGN);
@@ -224,17 +224,17 @@ static void stand_alone(void) {
     tzset();
 }
 
-// Tells the agent that the guard is on duty, and lets go of its pipe.
+// Reports readiness to the agent and closes the pipe to it.
 static bool report_ready(void) {
-    bool told = write(STDOUT_FILENO, "ready\n", 6) == 6;
+    bool written = write(STDOUT_FILENO, "ready\n", 6) == 6;
     int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
-    return told && nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 && dup2(nothing, STDOUT_FILENO) >= 0;
+    return written && nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 && dup2(nothing, STDOUT_FILENO) >= 0;
 }
 
 static int watch(int64_t generation, int parent) {
     struct record record = {0};
-    if (!look(&record)) {
-        fprintf(stderr, "lease-guard: %s: not readable as what an agent publishes\n", record_path);
+    if (!read_state(&record)) {
+        fprintf(stderr, "lease-guard: %s: could not read a valid state file\n", record_path);
         return 1;
     }
     if (!report_ready()) {
@@ -242,17 +242,17 @@ static int watch(int64_t generation, int parent) {
     }
     for (;;) {
         bool agent_is_there = agent_lives(parent);
-        // In this order: who stands still in between must not take a lease for over that is renewed meanwhile.
+        // Read the clock first: if the guard is paused in between, it must not treat a renewed lease as expired.
         int64_t at = now();
-        look(&record);
+        read_state(&record);
         if (record.generation > generation) {
-            return 0; // a later guard is on duty
+            return 0; // a newer guard has taken over
         }
-        int64_t next = at + LOOK;
+        int64_t next = at + POLL_INTERVAL;
         if (record.armed && at >= record.ask_at) {
-            next = strike(&record, at);
-            if (!agent_is_there && next == at + SUSPECTING) {
-                return 0; // nobody is left who could start it again
+            next = fence(&record, at);
+            if (!agent_is_there && next == at + RESTART_POLL_INTERVAL) {
+                return 0; // no agent is left to restart the server
             }
         } else if (record.armed) {
             next = earlier(next, record.ask_at);
@@ -272,7 +272,7 @@ int main(int count, char **arguments) {
     int parent = atoi(arguments[3]);
     agent = open_process(parent);
     if (getppid() != parent) {
-        return 1; // the agent is gone, and another may have its number
+        return 1; // the agent has exited, and its PID may have been reused
     }
     record_path = arguments[1];
     servers_of(arguments[4], arguments[5]);
@@ -281,7 +281,7 @@ int main(int count, char **arguments) {
         perror("lease-guard: timerfd_create");
         return 1;
     }
-    stand_alone();
-    become_urgent();
+    detach();
+    raise_priority();
     return watch(strtoll(arguments[2], NULL, 10), parent);
 }

@@ -1,7 +1,7 @@
-// A process belongs to the server when it runs the program and works in the data directory. Both are asked of the kernel
-// after a descriptor for the process was opened, which never means another process: a number that was given away anew does no
-// harm. PostgreSQL's sessions are process groups of their own, so they are found one by one; those that outlive a killed
-// postmaster, and could still acknowledge a commit, are found as well. No memory is allocated.
+// A process belongs to the server if it runs the server executable and its working directory is the data directory. Both are
+// checked after a pidfd is opened, so PID reuse is harmless. PostgreSQL backends have their own process groups, so each is found
+// individually. This includes backends that outlive a killed postmaster and could still acknowledge a commit.
+// No memory is allocated.
 #include "servers.h"
 
 #include <fcntl.h>
@@ -28,15 +28,15 @@ int open_process(int pid) {
     return (int)syscall(SYS_pidfd_open, pid, 0);
 }
 
-// Where a script in its place sets its surroundings, as on NixOS, a program is itself called `.NAME-wrapped`.
-// kept: so many bytes of the name are known
+// Behind a wrapper script, as on NixOS, the executable is named `.NAME-wrapped`.
+// kept: the number of bytes of the name to compare
 static bool is_called(const char *name, const char *program, size_t kept) {
     char wrapped[NAME_MAX + sizeof ".-wrapped"];
     snprintf(wrapped, sizeof wrapped, ".%s-wrapped", program);
     return strncmp(name, program, kept) == 0 || strncmp(name, wrapped, kept) == 0;
 }
 
-// By the name it was started with, which may be that of a link. The kernel keeps the first 15 bytes.
+// Checks the name that the process was started with, which may be a link. The kernel keeps the first 15 bytes.
 static bool was_started_as_program(int pid) {
     char path[64], name[16] = "";
     snprintf(path, sizeof path, "/proc/%d/comm", pid);
@@ -49,11 +49,11 @@ static bool was_started_as_program(int pid) {
     if (length <= 1) {
         return false;
     }
-    name[length - 1] = 0; // instead of the line end
+    name[length - 1] = 0; // replaces the newline
     return is_called(name, program_name, sizeof name - 1);
 }
 
-// The configured name may also be that of a script, which then runs PostgreSQL's own program.
+// The configured name may be a script that runs the real PostgreSQL executable.
 static bool runs_program(int pid) {
     char link[64], target[PATH_MAX];
     snprintf(link, sizeof link, "/proc/%d/exe", pid);
@@ -66,7 +66,7 @@ static bool runs_program(int pid) {
     char *name = slash ? slash + 1 : target;
     char *deleted = strstr(name, " (deleted)");
     if (deleted) {
-        *deleted = 0; // it runs on after its package was upgraded
+        *deleted = 0; // still running after a package upgrade
     }
     return is_called(name, program_name, sizeof target) || is_called(name, "postgres", sizeof target) ||
             is_called(name, "postmaster", sizeof target) || was_started_as_program(pid);
@@ -79,15 +79,15 @@ static bool works_in(int pid, const struct stat *directory) {
     return stat(link, &own) == 0 && own.st_dev == directory->st_dev && own.st_ino == directory->st_ino;
 }
 
-// Returns whether the process is one of the server's.
-static bool strike(int pid, const struct stat *directory, int signal) {
+// Signals the process if it belongs to the server, and returns whether it does.
+static bool signal_if_server(int pid, const struct stat *directory, int signal) {
     int process = open_process(pid);
     bool hit = runs_program(pid) && works_in(pid, directory);
     if (hit && signal != 0) {
         if (process >= 0) {
             syscall(SYS_pidfd_send_signal, process, signal, NULL, 0);
         } else {
-            kill(pid, signal); // Linux before 5.3; it was looked at a moment ago
+            kill(pid, signal); // Linux before 5.3; the PID was verified just above
         }
     }
     if (process >= 0) {
@@ -120,7 +120,7 @@ int signal_servers(int signal) {
     while ((size = syscall(SYS_getdents64, proc, entries, sizeof entries)) > 0) {
         for (long at = 0; at < size; at += ((struct entry *)(entries + at))->length) {
             int pid = atoi(((struct entry *)(entries + at))->name);
-            count += pid > 0 && strike(pid, &directory, signal);
+            count += pid > 0 && signal_if_server(pid, &directory, signal);
         }
     }
     close(proc);

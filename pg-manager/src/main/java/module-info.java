@@ -1,6 +1,6 @@
-/// PostgreSQL on this machine under the engine's orders: processes, files, replication, clone,
-/// rewind.
-// The node module is built later, so that the compiler doesn't know it yet.
+/// Manages the local PostgreSQL server for the HA engine: processes, configuration files,
+/// replication, cloning and rewind.
+// The node module is built later, so the compiler does not know it yet.
 @SuppressWarnings("module")
 module io.tamada.pg {
     requires transitive io.tamada.ha;
@@ -8,12 +8,13 @@ module io.tamada.pg {
     requires static org.jspecify;
     requires io.tamada.dcs;
     requires org.postgresql.jdbc;
-    // The driver's annotations, which the compiler wants to see.
+    // The compiler needs the annotations that the driver's classes use.
     requires static org.checkerframework.checker.qual;
 
     exports io.tamada.pg;
     exports io.tamada.pg.guard;
-    // The driver makes its sockets by class name; the node's doctor runs PostgreSQL's programs.
+    // The driver loads socket factories by class name; the node's doctor runs PostgreSQL
+    // executables.
     exports io.tamada.pg.process to
             io.tamada.node,
             org.postgresql.jdbc;

@@ -14,23 +14,26 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A member's part in a cluster that Citus spreads over several groups.
+/// Integrates a member into a Citus cluster.
 ///
-/// Each group is a cluster of its own, with its own leader. This makes a new group's database
-/// Citus's, tells the coordinator when the group's primary changes, and, on the coordinator's
-/// primary, keeps the table by which Citus finds the groups. The engine knows nothing of it:
-/// [#over] stands between it and PostgreSQL.
+/// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the
+/// database of a new group and notifies the coordinator when the group's primary changes. On the
+/// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus: [#over]
+/// wraps its access to PostgreSQL.
 public final class Citus implements AutoCloseable {
 
-    /// Opens connections to the member's own server, as its superuser.
+    /// Opens superuser connections to the member's own server.
     public interface Databases {
-        /// Statements may take minutes: Citus copies tables to new nodes.
+        /// Opens a connection. It must allow statements that take minutes, because Citus copies
+        /// tables to new nodes.
         Connection open(String database) throws SQLException;
     }
 
-    /// Sends documents to other members, as `POST /citus`.
+    /// Sends events to other members with `POST /citus`.
     public interface Relay {
-        /// @return null when it was heard, else the problem
+        /// Sends one event.
+        ///
+        /// @return null if it was delivered, otherwise the problem
         @Nullable String send(Peer to, Map<String, @Nullable Object> document, Deadline by)
                 throws InterruptedException;
     }
@@ -41,14 +44,16 @@ public final class Citus implements AutoCloseable {
     private final IntFunction<DistributedConfigStore> stores;
     private final Databases databases;
     private final @Nullable String login;
-    private final Herald herald;
+    private final CoordinatorNotifier notifier;
     private volatile @Nullable HaNode node;
     private volatile @Nullable Coordinator coordinator;
 
-    /// @param stores opens the store of a group, by its number, without becoming a member; throws
-    ///   [IllegalArgumentException] where that can't be done
-    /// @param login how servers log in to each other, as libpq writes it: `password=…`; null when
-    ///   they need nothing
+    /// Creates the Citus integration of a member.
+    ///
+    /// @param stores opens the DCS of a group by its number, without joining the group; throws
+    ///   [IllegalArgumentException] if that is not possible
+    /// @param login the credentials for connections between servers in libpq format, such as
+    ///   `password=…`; null if none are needed
     public Citus(
             CitusSettings settings,
             IntFunction<DistributedConfigStore> stores,
@@ -60,15 +65,15 @@ public final class Citus implements AutoCloseable {
         this.stores = stores;
         this.databases = databases;
         this.login = login;
-        herald = new Herald(stores, relay, time);
+        notifier = new CoordinatorNotifier(stores, relay, time);
     }
 
-    /// What the engine gets in place of its PostgreSQL.
+    /// Returns a wrapper that adds Citus handling. Pass it to the engine instead of `postgres`.
     public PostgresControl over(PostgresControl postgres) {
-        return new CitusPostgres(postgres, new Part());
+        return new CitusPostgres(postgres, new MemberHooks());
     }
 
-    /// Takes part from now on. To be called before the member starts.
+    /// Attaches this object to a member. Call this before the member starts.
     public void join(HaNode member) {
         node = member;
         if (settings.isCoordinator()) {
@@ -76,8 +81,8 @@ public final class Citus implements AutoCloseable {
         }
     }
 
-    /// Another group says something: a document that came as `POST /citus`. Returns when this
-    /// member is prepared for it; what isn't understood, or isn't for this member, is passed over.
+    /// Handles an event that another group sent with `POST /citus`, and returns when it has been
+    /// processed. Ignores events that are invalid or not meant for this member.
     public void hear(Map<String, @Nullable Object> document) throws InterruptedException {
         GroupEvent event = GroupEvent.of(document);
         Coordinator here = coordinator;
@@ -86,45 +91,45 @@ public final class Citus implements AutoCloseable {
         }
     }
 
-    /// Leaves the table as it is.
+    /// Stops the background work. Leaves `pg_dist_node` unchanged.
     @Override
     public void close() {
-        herald.close();
+        notifier.close();
         Coordinator here = coordinator;
         if (here != null) {
             here.close();
         }
     }
 
-    /// What is said and done beside the engine's work.
-    private final class Part implements CitusPostgres.Company {
+    /// The Citus actions that accompany the engine's tasks.
+    private final class MemberHooks implements CitusPostgres.Hooks {
 
         @Override
         public void beforeStop() throws InterruptedException {
             GroupEvent event = event(GroupEvent.Kind.BEFORE_DEMOTE);
             if (event != null) {
-                herald.tellAndWait(event);
+                notifier.sendAndWait(event);
             }
         }
 
         @Override
         public void beforePromotion() {
-            tell(GroupEvent.Kind.BEFORE_PROMOTE);
+            enqueue(GroupEvent.Kind.BEFORE_PROMOTE);
         }
 
         @Override
         public void afterPromotion() {
-            tell(GroupEvent.Kind.AFTER_PROMOTE);
+            enqueue(GroupEvent.Kind.AFTER_PROMOTE);
         }
 
-        private void tell(GroupEvent.Kind kind) {
+        private void enqueue(GroupEvent.Kind kind) {
             GroupEvent event = event(kind);
             if (event != null) {
-                herald.tell(event);
+                notifier.enqueue(event);
             }
         }
 
-        /// Null on the coordinator, which looks after itself.
+        /// Returns null on the coordinator, which updates its own entry.
         private @Nullable GroupEvent event(GroupEvent.Kind kind) {
             HaNode member = node;
             if (member == null || settings.isCoordinator()) {
@@ -148,9 +153,9 @@ public final class Citus implements AutoCloseable {
                         settings.isCoordinator() ? own : null);
                 return TaskResult.success();
             } catch (SQLException e) {
-                LOG.log(System.Logger.Level.DEBUG, "Citus can't be set up", e);
+                LOG.log(System.Logger.Level.DEBUG, "Could not set up Citus", e);
                 return new TaskResult.Failed(
-                        "Citus can't be set up in database "
+                        "could not set up Citus in database "
                                 + settings.database()
                                 + ": "
                                 + e.getMessage(),

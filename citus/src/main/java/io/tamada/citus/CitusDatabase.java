@@ -7,18 +7,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a new group's database ready for Citus.
+/// Sets up Citus in the database of a new group.
 final class CitusDatabase {
 
     private static final String ALWAYS_THERE = "postgres";
 
     private CitusDatabase() {}
 
-    /// Doing it twice does no harm.
+    /// Idempotent.
     ///
-    /// @param login how servers log in to each other, as libpq writes it; null when they need
-    ///   nothing
-    /// @param coordinator this server's address, on the coordinator; else null
+    /// @param login the credentials for connections between servers in libpq format; null if none
+    ///   are needed
+    /// @param coordinator this server's address if it is the coordinator; otherwise null
     static void prepare(
             Citus.Databases databases,
             String name,

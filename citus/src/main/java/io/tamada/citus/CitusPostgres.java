@@ -10,52 +10,52 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
-/// A server that is one of several groups: what the engine orders is done as ever, and said where
-/// it concerns the others.
+/// Wraps the PostgreSQL server of a Citus group. Runs the engine's tasks unchanged, and announces
+/// those that affect other groups.
 final class CitusPostgres extends RelayedPostgres {
 
-    /// What accompanies the engine's work.
-    interface Company {
+    /// Hooks around the engine's tasks.
+    interface Hooks {
 
-        /// The primary is about to stop as planned; it still serves.
+        /// Called before a planned stop, while the primary still serves clients.
         void beforeStop() throws InterruptedException;
 
         void beforePromotion();
 
-        /// The server accepts writes.
+        /// Called when the server accepts writes.
         void afterPromotion();
 
-        /// Makes a new database Citus's.
+        /// Sets up Citus in a new database.
         TaskResult afterBootstrap();
     }
 
-    private final Company company;
+    private final Hooks hooks;
     private volatile @Nullable LocalPostgres seen;
 
-    CitusPostgres(PostgresControl postgres, Company company) {
+    CitusPostgres(PostgresControl postgres, Hooks hooks) {
         super(postgres);
-        this.company = company;
+        this.hooks = hooks;
     }
 
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
         boolean leads = seen instanceof LocalPostgres.Primary;
         if (task instanceof PostgresTask.Promote) {
-            company.beforePromotion();
+            hooks.beforePromotion();
         }
         TaskResult result =
                 super.run(task, leads && isPlannedStop(task) ? announced(progress) : progress);
         if (result.succeeded() && task instanceof PostgresTask.FinishBootstrap) {
-            result = company.afterBootstrap();
+            result = hooks.afterBootstrap();
         }
         if (result.succeeded() && makesPrimary(task, leads)) {
-            company.afterPromotion();
+            hooks.afterPromotion();
         }
         return result;
     }
 
-    /// Queries begin to wait only when the server is told to stop: the checkpoint before that may
-    /// take long, and a restart may be refused.
+    /// Pauses queries only right before the stop signal: the preceding checkpoint may take long,
+    /// and a restart may be refused.
     private TaskProgress announced(TaskProgress progress) {
         return new TaskProgress() {
             @Override
@@ -72,10 +72,10 @@ final class CitusPostgres extends RelayedPostgres {
             public void beforeStop() throws InterruptedException {
                 try {
                     progress.beforeStop();
-                    company.beforeStop();
+                    hooks.beforeStop();
                 } catch (InterruptedException e) {
-                    // Cancelled: the server goes on as primary.
-                    company.afterPromotion();
+                    // Cancelled: the server remains the primary.
+                    hooks.afterPromotion();
                     throw e;
                 }
             }

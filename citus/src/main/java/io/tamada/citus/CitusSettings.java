@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The section `citus`, and what follows from it for a member's server.
+/// The `citus` section of the configuration.
 ///
-/// @param group the member's; 0 is the coordinator's
-/// @param database where Citus lives, on all servers
+/// @param group the member's group; 0 is the coordinator
+/// @param database the database with the Citus extension, the same on all servers
 public record CitusSettings(int group, String database) {
 
     private static final String LIBRARIES = "shared_preload_libraries";
@@ -22,9 +22,9 @@ public record CitusSettings(int group, String database) {
         return group == Group.COORDINATOR;
     }
 
-    /// A section `postgresql` with the parameters that Citus needs.
+    /// Returns the `postgresql` section with the parameters that Citus requires.
     ///
-    /// @param localHost by which the server reaches itself
+    /// @param localHost the host name or address with which the server connects to itself
     public static ConfigDocument withParameters(ConfigDocument postgresql, String localHost) {
         Map<String, @Nullable Object> root = new LinkedHashMap<>(postgresql.root());
         Map<String, @Nullable Object> parameters =
@@ -41,7 +41,7 @@ public record CitusSettings(int group, String database) {
         return ConfigDocument.of(root);
     }
 
-    /// Citus has to be the first one.
+    /// Citus must be the first library.
     private static String libraries(@Nullable Object given) {
         List<String> libraries = new ArrayList<>(List.of("citus"));
         for (String name : given == null ? new String[0] : given.toString().split(",", -1)) {

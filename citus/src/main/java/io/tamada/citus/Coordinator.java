@@ -22,21 +22,21 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps Citus's table of nodes in line with who leads the groups. Runs on each member of the
-/// coordinator's group, and does something only while that member is the primary.
+/// Keeps `pg_dist_node` in sync with the leaders of the groups. Runs on every member of the
+/// coordinator group, but acts only on its primary.
 ///
-/// One thread does all of it, at the latest after every `loop_wait`, and at once when a group says
-/// something or gets another leader. One change of a primary is under way at a time; all else waits
-/// until that is over.
+/// One thread does the work, at least once per `loop_wait`, and immediately on an event or a leader
+/// change. Only one primary change is in progress at a time; other updates wait until it is
+/// complete.
 final class Coordinator implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
     private static final int WAITING_MAX = 100;
 
-    /// Each brings a group one change nearer.
+    /// Each step applies one change to a group.
     private static final int STEPS_MAX = 100;
 
-    /// Not every version has all of them.
+    /// Not every PostgreSQL version has all of these parameters.
     private static final String NO_TIMEOUTS =
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN"
                     + " ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')";
@@ -51,7 +51,7 @@ final class Coordinator implements AutoCloseable {
     private @Nullable Handover handover;
     private String lastProblem = "";
 
-    /// @param event null to look at all groups
+    /// @param event null to refresh all groups
     private record Message(@Nullable GroupEvent event, CountDownLatch done) {}
 
     Coordinator(
@@ -62,18 +62,18 @@ final class Coordinator implements AutoCloseable {
         this.node = node;
         this.databases = databases;
         this.database = database;
-        groups = new Groups(stores, this::lookSoon);
+        groups = new Groups(stores, this::requestRefresh);
         thread = Thread.ofVirtual().name("citus-coordinator").start(this::run);
     }
 
-    private void lookSoon() {
-        // Whatever waits already makes it look.
+    private void requestRefresh() {
+        // Any queued message also triggers a refresh.
         if (inbox.isEmpty()) {
             boolean _ = inbox.offer(new Message(null, new CountDownLatch(1)));
         }
     }
 
-    /// Returns when what the event asks for is done, or its time is over.
+    /// Returns when the event has been processed or its timeout has expired.
     void hear(GroupEvent event) throws InterruptedException {
         Message message = new Message(event, new CountDownLatch(1));
         if (inbox.offer(message)) {
@@ -86,7 +86,7 @@ final class Coordinator implements AutoCloseable {
             while (true) {
                 Message message = inbox.poll(pause().toMillis(), TimeUnit.MILLISECONDS);
                 try {
-                    turn(message == null ? null : message.event());
+                    cycle(message == null ? null : message.event());
                 } finally {
                     if (message != null) {
                         message.done().countDown();
@@ -96,7 +96,7 @@ final class Coordinator implements AutoCloseable {
         } catch (InterruptedException e) {
             // Closed.
         } finally {
-            letGo();
+            release();
         }
     }
 
@@ -108,7 +108,7 @@ final class Coordinator implements AutoCloseable {
                 : open.until().remaining();
     }
 
-    private void turn(@Nullable GroupEvent event) throws InterruptedException {
+    private void cycle(@Nullable GroupEvent event) throws InterruptedException {
         HaStatus status = node.status();
         ClusterView own = status.view();
         boolean leads =
@@ -117,7 +117,7 @@ final class Coordinator implements AutoCloseable {
                         && own != null
                         && own.systemId() != null;
         if (own == null || !leads) {
-            letGo();
+            release();
             return;
         }
         try {
@@ -127,13 +127,13 @@ final class Coordinator implements AutoCloseable {
             if (handover != null && handover.until().hasPassed()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "Citus: group {0} has no new primary in time: queries wait no longer",
+                        "Citus: timed out waiting for a new primary in group {0}: resuming queries",
                         Integer.toString(handover.group()));
                 connected().rollback();
                 end();
             }
             if (handover == null) {
-                lookAtAll(own);
+                refreshAll(own);
             }
             lastProblem = "";
         } catch (SQLException | IllegalArgumentException e) {
@@ -142,16 +142,16 @@ final class Coordinator implements AutoCloseable {
                 lastProblem = problem;
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "Citus: the table of nodes is not up to date: {0}",
+                        "Citus: could not update pg_dist_node: {0}",
                         problem);
             }
             disconnect();
         }
     }
 
-    /// What a group's leader says of itself counts; that of anybody else doesn't.
+    /// Applies an event, but only if it comes from the group's current leader.
     private void follow(GroupEvent event) throws SQLException, InterruptedException {
-        ClusterView view = groups.look(event.group(), patience());
+        ClusterView view = groups.readGroup(event.group(), readDeadline());
         MemberStatus leader = view == null ? null : view.leaderMember();
         NodeAddress address = leader == null ? null : NodeAddress.of(leader.connUrl());
         boolean elsewhere = handover != null && handover.group() != event.group();
@@ -177,7 +177,7 @@ final class Coordinator implements AutoCloseable {
                     connected().commit();
                     end();
                 }
-                bringInLine(Group.led(event.group(), view, leader), NodeTable::next);
+                reconcile(Group.led(event.group(), view, leader), NodeTable::next);
             }
         }
     }
@@ -187,12 +187,12 @@ final class Coordinator implements AutoCloseable {
         connected().setAutoCommit(true);
     }
 
-    private void lookAtAll(ClusterView own) throws SQLException, InterruptedException {
+    private void refreshAll(ClusterView own) throws SQLException, InterruptedException {
         List<Group> all = new ArrayList<>();
         all.add(Group.of(Group.COORDINATOR, own));
-        groups.lookAtAll(new NodeMetadata(connected()).read().groups(), patience())
+        groups.refreshAll(new NodeMetadata(connected()).read().groups(), readDeadline())
                 .forEach((number, view) -> all.add(Group.of(number, view)));
-        // Citus adds and removes servers only while it reaches the primaries of all groups.
+        // Citus can add and remove servers only while the primaries of all groups are reachable.
         Set<String> problems = new LinkedHashSet<>();
         all.forEach(group -> attempt(group, NodeTable::nextOfPrimary, problems));
         all.forEach(group -> attempt(group, NodeTable::next, problems));
@@ -201,20 +201,20 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /// What goes wrong with one group is no other's trouble.
+    /// A failure in one group does not affect the others.
     private void attempt(
             Group group,
             BiFunction<NodeTable, Group, List<NodeChange>> steps,
             Set<String> problems) {
         try {
-            bringInLine(group, steps);
+            reconcile(group, steps);
         } catch (SQLException e) {
             problems.add("group " + group.number() + ": " + e.getMessage());
             disconnect();
         }
     }
 
-    private void bringInLine(Group group, BiFunction<NodeTable, Group, List<NodeChange>> steps)
+    private void reconcile(Group group, BiFunction<NodeTable, Group, List<NodeChange>> steps)
             throws SQLException {
         NodeMetadata nodes = new NodeMetadata(connected());
         for (int step = 0; step < STEPS_MAX; step++) {
@@ -236,7 +236,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    private Deadline patience() {
+    private Deadline readDeadline() {
         return Deadline.after(node.time(), node.status().settings().timings().retryTimeout());
     }
 
@@ -245,18 +245,18 @@ final class Coordinator implements AutoCloseable {
         if (open == null) {
             open = databases.open(database);
             connection = open;
-            // While a primary changes, its transaction waits for the next event.
+            // During a primary change, the transaction stays idle until the next event.
             Sql.run(open, NO_TIMEOUTS);
         }
         return open;
     }
 
-    private void letGo() {
+    private void release() {
         groups.close();
         disconnect();
     }
 
-    /// What was not committed is undone with the connection.
+    /// Closing the connection rolls back uncommitted changes.
     private void disconnect() {
         handover = null;
         Connection open = connection;
@@ -265,7 +265,7 @@ final class Coordinator implements AutoCloseable {
             try {
                 open.close();
             } catch (SQLException e) {
-                LOG.log(System.Logger.Level.DEBUG, "The connection is gone", e);
+                LOG.log(System.Logger.Level.DEBUG, "Could not close the connection", e);
             }
         }
     }

@@ -6,21 +6,21 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A group's servers as Citus should know them.
+/// The servers of a group as they should be registered in Citus.
 ///
-/// @param primary who accepts the group's writes; null while that is changing, when nothing is to
-///   be touched
-/// @param standbys who may be read from
+/// @param primary the server that accepts writes; null during a primary change, when nothing may be
+///   updated
+/// @param standbys the servers available for reads
 record Group(int number, @Nullable NodeAddress primary, Set<NodeAddress> standbys) {
 
-    /// The coordinator's.
+    /// The number of the coordinator group.
     static final int COORDINATOR = 0;
 
     Group {
         standbys = Set.copyOf(standbys);
     }
 
-    /// By what its members publish.
+    /// Builds the group from the status that its members publish.
     static Group of(int number, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         if (leader == null || !leader.isPrimary() || !leader.isRunning()) {
@@ -29,7 +29,8 @@ record Group(int number, @Nullable NodeAddress primary, Set<NodeAddress> standby
         return led(number, view, leader);
     }
 
-    /// With a leader that says of itself that it accepts writes: what it publishes may be older.
+    /// Builds the group for a leader that has announced that it accepts writes. Its published
+    /// status may be older.
     static Group led(int number, ClusterView view, MemberStatus leader) {
         Set<NodeAddress> standbys = new HashSet<>();
         for (MemberStatus member : view.members().values()) {

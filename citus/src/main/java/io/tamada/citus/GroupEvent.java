@@ -8,17 +8,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader of a group tells the coordinator's primary, as Patroni's members do.
+/// An event that a group's leader sends to the coordinator's primary, in Patroni's format.
 ///
-/// @param leader who says so
-/// @param timeout how long queries may wait for what was announced
-/// @param cooldown how long running transactions may go on before they are ended
+/// @param leader the sender
+/// @param timeout how long queries may wait for the announced change
+/// @param cooldown how long running transactions may continue before they are terminated
 record GroupEvent(Kind kind, int group, MemberName leader, Duration timeout, Duration cooldown) {
 
     enum Kind {
         /// The primary is about to stop.
         BEFORE_DEMOTE,
-        /// A standby is about to take over.
+        /// A standby is about to be promoted.
         BEFORE_PROMOTE,
         /// The leader accepts writes.
         AFTER_PROMOTE;
@@ -42,7 +42,7 @@ record GroupEvent(Kind kind, int group, MemberName leader, Duration timeout, Dur
         return document;
     }
 
-    /// Null for a document that is no such event.
+    /// Returns null if the document is not a valid event.
     static @Nullable GroupEvent of(Map<String, @Nullable Object> document) {
         for (Kind kind : Kind.values()) {
             if (kind.text().equals(document.get("type"))

@@ -16,10 +16,10 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What the store says of a cluster's other groups. Each has keys of its own, so each is read and
-/// watched by itself.
+/// Reads the state of the other groups from the DCS. Each group has its own keys, so each is read
+/// and watched separately.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class Groups implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Groups.class.getName());
@@ -28,8 +28,8 @@ final class Groups implements AutoCloseable {
     private final Runnable leaderChanged;
     private final Map<Integer, Watched> watched = new TreeMap<>();
 
-    /// Those whose last read was not answered.
-    private final Set<Integer> silent = new HashSet<>();
+    /// The groups whose last read failed.
+    private final Set<Integer> unreachable = new HashSet<>();
 
     private record Watched(DistributedConfigStore store, Subscription hints) {
         void close() {
@@ -43,23 +43,23 @@ final class Groups implements AutoCloseable {
         this.leaderChanged = leaderChanged;
     }
 
-    /// Null when there is no such group, or the store doesn't answer.
-    @Nullable ClusterView look(int number, Deadline by) throws InterruptedException {
+    /// Returns null if the group does not exist or the DCS is unreachable.
+    @Nullable ClusterView readGroup(int number, Deadline by) throws InterruptedException {
         Watched group = watched.computeIfAbsent(number, this::open);
         return switch (group.store().read(by)) {
             case ReadResult.Seen(ClusterView view) -> {
-                silent.remove(number);
+                unreachable.remove(number);
                 yield exists(view) ? view : null;
             }
             case ReadResult.Unknown(String problem) -> {
-                if (silent.add(number)) {
+                if (unreachable.add(number)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
-                            "Citus: the store does not tell of group {0}: {1}",
+                            "Citus: could not read group {0} from the DCS: {1}",
                             Integer.toString(number),
                             problem);
                 }
-                // Opened anew, it has the password that is in force by then.
+                // Reopening the DCS client picks up a changed password.
                 watched.remove(number);
                 group.close();
                 yield null;
@@ -83,9 +83,9 @@ final class Groups implements AutoCloseable {
                 || !(view.initialization() instanceof Initialization.Absent);
     }
 
-    /// Looks at the groups that are known already, and at the number after each group that there
-    /// is: new ones have it.
-    Map<Integer, ClusterView> lookAtAll(Set<Integer> known, Deadline by)
+    /// Reads the known groups. Also tries the number after each existing group, to discover new
+    /// ones.
+    Map<Integer, ClusterView> refreshAll(Set<Integer> known, Deadline by)
             throws InterruptedException {
         NavigableSet<Integer> numbers = new TreeSet<>(known);
         numbers.add(Group.COORDINATOR + 1);
@@ -93,7 +93,7 @@ final class Groups implements AutoCloseable {
         for (Integer number = numbers.higher(Group.COORDINATOR);
                 number != null;
                 number = numbers.higher(number)) {
-            ClusterView view = look(number, by);
+            ClusterView view = readGroup(number, by);
             if (view != null) {
                 found.put(number, view);
                 numbers.add(number + 1);

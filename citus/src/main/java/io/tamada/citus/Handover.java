@@ -2,8 +2,8 @@ package io.tamada.citus;
 
 import io.tamada.ha.time.Deadline;
 
-/// A change of a group's primary that was announced and is not over: a transaction of the
-/// coordinator's, for whose end queries to the group wait.
+/// An announced primary change in progress. It is an open transaction on the coordinator, and
+/// queries to the group wait for it to end.
 ///
-/// @param until when it is given up, so that nobody waits for ever
+/// @param until the deadline after which it is rolled back, so that queries do not wait forever
 record Handover(int group, Deadline until) {}

@@ -1,15 +1,15 @@
 package io.tamada.citus;
 
-/// A change of Citus's table of nodes.
+/// A change to `pg_dist_node`.
 sealed interface NodeChange {
 
-    /// Makes a server known.
+    /// Registers a server.
     record Add(int group, NodeAddress address, boolean primary) implements NodeChange {}
 
-    /// Gives a row another address. The shards belong to the row of a group's primary, so it is
-    /// never replaced by another row.
+    /// Changes the address of a row. The shards belong to the row of a group's primary, so that row
+    /// is never replaced.
     record Move(int node, NodeAddress to) implements NodeChange {}
 
-    /// Forgets a standby.
+    /// Removes a standby.
     record Remove(NodeAddress address) implements NodeChange {}
 }

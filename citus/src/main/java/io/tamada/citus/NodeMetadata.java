@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Citus's table of nodes in the coordinator's database, read and changed by Citus's own functions.
-/// What the connection is in the middle of decides when a change counts.
+/// Reads `pg_dist_node` on the coordinator and changes it with the Citus functions. Changes take
+/// effect when the connection's transaction commits.
 final class NodeMetadata {
 
     private static final String ROWS =
@@ -38,7 +38,7 @@ final class NodeMetadata {
         return new NodeTable(rows);
     }
 
-    /// @param cooldown how long transactions that use a node may go on when it gets another address
+    /// @param cooldown how long transactions on a node may continue when its address changes
     void apply(List<NodeChange> changes, Duration cooldown) throws SQLException {
         for (NodeChange change : changes) {
             switch (change) {

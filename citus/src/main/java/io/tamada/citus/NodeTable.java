@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What Citus knows of the servers (`pg_dist_node`), and what has to change in it. Pure: the
-/// changes are made by [NodeMetadata].
+/// A snapshot of `pg_dist_node` that computes the required changes. It has no side effects:
+/// [NodeMetadata] applies the changes.
 ///
-/// Each address stands in one row, and each group has one row for its primary.
+/// Each address is in one row, and each group has one row for its primary.
 record NodeTable(List<Row> rows) {
 
-    /// @param node the row's number, by which Citus finds it
-    /// @param primary whether writes go there
+    /// @param node the node ID
+    /// @param primary whether the node receives writes
     record Row(int node, int group, NodeAddress address, boolean primary) {}
 
     NodeTable {
@@ -28,21 +28,21 @@ record NodeTable(List<Row> rows) {
         return groups;
     }
 
-    /// The next step towards a table that shows this group as it is: changes that are made together
-    /// or not at all. Empty when it does, or while the group's primary is changing.
+    /// Returns the next changes for this group, to be applied atomically. Empty if the table is up
+    /// to date or the group's primary is changing.
     List<NodeChange> next(Group group) {
         List<NodeChange> first = nextOfPrimary(group);
         return first.isEmpty() && group.primary() != null ? standbys(group) : first;
     }
 
-    /// The same without a look at the standbys.
+    /// Returns the next changes for the group's primary only.
     List<NodeChange> nextOfPrimary(Group group) {
         NodeAddress leader = group.primary();
         if (leader == null) {
             return List.of();
         }
         if (primaryOf(group.number()) == null) {
-            // A standby's row can't become the primary's.
+            // A standby's row cannot become the primary's.
             return List.of(
                     at(leader) == null
                             ? new NodeChange.Add(group.number(), leader, true)
@@ -66,7 +66,7 @@ record NodeTable(List<Row> rows) {
                 .toList();
     }
 
-    /// Takes a group's primary out of service: what is sent there waits until the change is over.
+    /// Takes a group's primary out of service. Queries to it wait until the change is complete.
     List<NodeChange> parked(int group) {
         Row primary = primaryOf(group);
         return primary == null || primary.address().isParked()
@@ -74,8 +74,8 @@ record NodeTable(List<Row> rows) {
                 : List.of(new NodeChange.Move(primary.node(), primary.address().parked()));
     }
 
-    /// Gives the row of a group's primary to another server. If that had a row of its own, as a
-    /// standby, the former primary gets it. Empty when it is there already, or the group unknown.
+    /// Assigns the row of a group's primary to another server. If that server had a standby row,
+    /// the former primary gets it. Empty if nothing changes or the group is unknown.
     List<NodeChange> promoted(int group, NodeAddress leader) {
         Row primary = primaryOf(group);
         if (primary == null || primary.address().equals(leader)) {

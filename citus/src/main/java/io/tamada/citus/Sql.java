@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/// Statements whose values are given apart.
+/// Runs parameterized statements.
 final class Sql {
 
     private Sql() {}

@@ -1,4 +1,4 @@
-/// A member's part in a cluster that Citus spreads over several groups. Begin with [Citus].
+/// Citus support for cluster members. The entry point is [Citus].
 @NullMarked
 package io.tamada.citus;
 

@@ -57,7 +57,7 @@ class CitusPostgresTest {
     }
 
     /// The stop is cancelled while the coordinator is told of it.
-    private record Cancelling(List<String> told) implements CitusPostgres.Company {
+    private record Cancelling(List<String> told) implements CitusPostgres.Hooks {
         @Override
         public void beforeStop() throws InterruptedException {
             told.add("stops");

@@ -119,8 +119,8 @@ class CoordinatorTest {
         int[] opened = {0};
         try (Groups groups =
                 new Groups(group -> store(group, "c1", logins.get(opened[0]++)), () -> {})) {
-            assertThat(groups.look(1, Deadline.after(time, Duration.ofMillis(1)))).isNull();
-            assertThat(groups.look(1, Deadline.after(time, TTL))).isNotNull();
+            assertThat(groups.readGroup(1, Deadline.after(time, Duration.ofMillis(1)))).isNull();
+            assertThat(groups.readGroup(1, Deadline.after(time, TTL))).isNotNull();
         }
     }
 }

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Parameters that decide whether a standby can follow: equal on all members, on the command line,
-/// so that `ALTER SYSTEM` can't change them.
+/// Parameters that must be equal on all members for replication to work.
+///
+/// Most are passed on the server's command line, so `ALTER SYSTEM` cannot override them.
 public enum ControlledParameter {
     LISTEN_ADDRESSES("listen_addresses"),
     PORT("port"),
@@ -25,9 +26,9 @@ public enum ControlledParameter {
     MAX_REPLICATION_SLOTS(SharedParameter.MAX_REPLICATION_SLOTS, Kind.NUMBER),
     MAX_WORKER_PROCESSES(SharedParameter.MAX_WORKER_PROCESSES, Kind.NUMBER),
     WAL_LOG_HINTS(SharedParameter.WAL_LOG_HINTS, Kind.BOOL),
-    /// Up to PostgreSQL 12, in the file alone.
+    /// PostgreSQL 12 and earlier. Set in the configuration file only.
     WAL_KEEP_SEGMENTS(SharedParameter.WAL_KEEP_SEGMENTS, Kind.NUMBER),
-    /// Since PostgreSQL 13, in the file alone.
+    /// PostgreSQL 13 and later. Set in the configuration file only.
     WAL_KEEP_SIZE(SharedParameter.WAL_KEEP_SIZE, Kind.MEGABYTES);
 
     private enum Kind {
@@ -70,7 +71,8 @@ public enum ControlledParameter {
         return Collections.unmodifiableSet(names);
     }
 
-    /// What a controlled parameter is without a usable value; null for every other name.
+    /// Returns the default of a controlled parameter; null for any other name and for a fixed
+    /// parameter.
     public static @Nullable String fallback(String name) {
         return Arrays.stream(values())
                 .filter(p -> !p.isFixed() && p.parameter.equalsIgnoreCase(name))
@@ -83,15 +85,18 @@ public enum ControlledParameter {
         return this != WAL_KEEP_SEGMENTS && this != WAL_KEEP_SIZE;
     }
 
-    /// Whether the agent itself gives it.
+    /// Whether the agent derives the value from other settings, so that it cannot be set as a
+    /// parameter.
     public boolean isFixed() {
         return kind == Kind.FIXED;
     }
 
-    /// Null when the value will do, else what is expected.
+    /// Validates a value.
+    ///
+    /// @return null if the value is valid, otherwise a description of the expected value
     public @Nullable String problem(String value) {
         return switch (kind) {
-            case FIXED -> "set by postgresql.listen or the scope, not here";
+            case FIXED -> "configurable here (use postgresql.listen or scope)";
             case WAL_LEVEL ->
                     Set.of("hot_standby", "replica", "logical").contains(value)
                             ? null
@@ -107,8 +112,8 @@ public enum ControlledParameter {
         };
     }
 
-    /// What a standby must not have less of than its primary had, by the name that `pg_controldata`
-    /// gives it.
+    /// The parameters that must not be lower on a standby than on its primary, keyed by their
+    /// `pg_controldata` labels.
     public static final Map<String, ControlledParameter> IN_CONTROL_FILE =
             Map.of(
                     "max_connections setting", MAX_CONNECTIONS,

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How to log in as one role.
+/// The login settings of one database role.
 ///
-/// @param username null for the operating system's user
-/// @param password null for none
-/// @param sslPassword opens the client key; null for none
-/// @param tls the other libpq settings of the connection by name, in [#TLS_KEYS] order
+/// @param username the role name; null for the operating system user
+/// @param password the password; null for none
+/// @param sslPassword the passphrase of the client key; null for none
+/// @param tls the other libpq connection settings by name, in [#TLS_KEYS] order
 public record Credentials(
         @Nullable String username,
         @Nullable Secret password,
         @Nullable Secret sslPassword,
         Map<String, String> tls) {
 
-    /// libpq's settings that a configuration may give; others, such as `options`, can't be slipped
-    /// in.
+    /// The libpq settings that a configuration may contain. Others, such as `options`, are not
+    /// passed on.
     public static final List<String> TLS_KEYS =
             List.of(
                     "sslmode",
@@ -42,7 +42,7 @@ public record Credentials(
         return new Credentials(username, password, null, Map.of());
     }
 
-    /// The name to log in with.
+    /// Returns the role name, or the operating system user name if none is set.
     public String usernameOrSystemUser() {
         return username != null ? username : System.getProperty("user.name", "postgres");
     }

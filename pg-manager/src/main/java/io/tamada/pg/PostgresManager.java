@@ -55,16 +55,18 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL on this machine, under the engine's orders.
+/// Manages the local PostgreSQL server on behalf of the HA engine.
 ///
-/// The server is no child of this process and outlives it: a new manager on the same data directory
-/// takes over what runs. Nothing is started as root. Data is deleted by [PostgresTask.Clone] and
-/// [PostgresTask.Reinitialize], or when a recorded clone or bootstrap has left it incomplete. Each
-/// deletion is logged.
+/// The server is not a child of this process and keeps running when the process exits. A new
+/// manager for the same data directory takes over the running server. The manager never starts
+/// PostgreSQL as root.
+///
+/// Data is deleted only by [PostgresTask.Clone] and [PostgresTask.Reinitialize], or when a recorded
+/// clone or bootstrap has left it incomplete. Each deletion is logged.
 public final class PostgresManager implements PostgresControl {
 
     private static final System.Logger LOG = System.getLogger(PostgresManager.class.getName());
-    private static final Duration FENCE_PATIENCE = Duration.ofMillis(400);
+    private static final Duration FENCE_TIMEOUT = Duration.ofMillis(400);
 
     private final Function<ClusterSettings, @Nullable ServerSettings> effective;
     private final CommandRunner runner = new CommandRunner();
@@ -73,7 +75,7 @@ public final class PostgresManager implements PostgresControl {
     private final Changes changes = new Changes();
     private final Callbacks callbacks = new Callbacks(runner);
     private final StorageProbe storage;
-    private final MissingWalDetector supply;
+    private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
     private final HealthWatch health;
     private final PromotionCheckpoint checkpoint;
@@ -83,18 +85,20 @@ public final class PostgresManager implements PostgresControl {
     private final DivergenceCheck divergence;
     private final Tasks tasks;
     private final Set<String> firstLocation;
-    private volatile PostgresInstance site;
+    private volatile PostgresInstance instance;
     private volatile ServerSettings local;
     private volatile DataFacts dataFacts = DataFacts.NONE;
 
-    /// With local settings, which are laid over the `postgresql` section of the dynamic
-    /// configuration as in a configuration file.
+    /// Creates a manager with local settings. They override the `postgresql` section of the dynamic
+    /// configuration, as the settings of a configuration file do.
     public PostgresManager(PostgresSettings settings, TimeSource time) {
         this(settings.server(), Optional.empty(), time);
     }
 
-    /// @param effective gives the settings to use under a dynamic configuration, asked by each
-    ///   [PostgresOrder.Configure]; null keeps those in force
+    /// Creates a manager whose effective settings are computed by the caller.
+    ///
+    /// @param effective returns the settings for a dynamic configuration, or null to keep the
+    ///   current ones; called for each [PostgresOrder.Configure]
     public PostgresManager(
             PostgresSettings settings,
             TimeSource time,
@@ -113,12 +117,17 @@ public final class PostgresManager implements PostgresControl {
         this.effective = effective.orElse(this::overDynamic);
         local = settings;
         firstLocation = DataLocation.of(settings.dataDir);
-        site = new PostgresInstance(settings, runner, session);
+        instance = new PostgresInstance(settings, runner, session);
         storage =
-                new StorageProbe(time, memory, () -> site.data, changes::tell, this::careForFiles);
-        supply = new MissingWalDetector(time, changes);
-        look = new ServerStateProbe(time, memory, changes, supply, slotProof);
-        health = new HealthWatch(time, memory, supply, changes, () -> site);
+                new StorageProbe(
+                        time,
+                        memory,
+                        () -> instance.data,
+                        changes::notifyListeners,
+                        this::maintainFiles);
+        walDetector = new MissingWalDetector(time, changes);
+        look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
+        health = new HealthWatch(time, memory, walDetector, changes, () -> instance);
         checkpoint = new PromotionCheckpoint(time, changes);
         configuration = new Configuration(time, memory, callbacks);
         slots = new ReplicationSlots();
@@ -132,68 +141,70 @@ public final class PostgresManager implements PostgresControl {
         } catch (IllegalArgumentException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The dynamic configuration is not applied: {0}",
+                    "Cannot apply the dynamic configuration: {0}",
                     e.getMessage());
             return null;
         }
     }
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         Sql.Target target = now.local().replicating(kind);
         return memory.bootstrapping ? TemporaryLogin.open(now, target) : Sql.open(target);
     }
 
-    /// Now and then, on a thread of its own.
-    private void careForFiles() {
-        PostgresInstance now = site;
+    /// Periodic file maintenance. Runs on the thread of the storage probe.
+    private void maintainFiles() {
+        PostgresInstance now = instance;
         ServerLog.bound(now.serverLog());
         try {
-            configuration.lookAgain(now);
+            configuration.recheckRestart(now);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// Says what the dynamic configuration was when it was last known, before the engine orders
-    /// anything: a server that is started first thing then starts by it.
+    /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
+    /// server started before the first [PostgresOrder.Configure] uses that configuration.
     public void expect(ClusterSettings cluster) {
         if (!memory.configured) {
             memory.cluster = cluster;
         }
     }
 
-    /// Uses other settings from now on; files and the running server follow with the next
-    /// [PostgresOrder.Configure].
+    /// Replaces the settings. The next [PostgresOrder.Configure] applies them to the configuration
+    /// files and the running server.
     ///
-    /// @throws IllegalArgumentException when the data directory is another one
+    /// @throws IllegalArgumentException if the data directory differs from the current one
     public void settings(PostgresSettings settings) {
         use(settings.server());
         local = settings.server();
     }
 
     private void use(ServerSettings settings) {
-        if (!settings.dataDir.equals(site.settings.dataDir)) {
+        if (!settings.dataDir.equals(instance.settings.dataDir)) {
             throw new IllegalArgumentException(
-                    "postgresql.data_dir: can't change from "
-                            + site.settings.dataDir
+                    "postgresql.data_dir: cannot change from "
+                            + instance.settings.dataDir
                             + " to "
                             + settings.dataDir
-                            + " while the agent runs");
+                            + " while the agent is running");
         }
-        site = new PostgresInstance(settings, runner, session);
+        instance = new PostgresInstance(settings, runner, session);
     }
 
-    /// Lets the running server read its files with the next [PostgresOrder.Configure], even when
-    /// its settings are as before: certificates may have been renewed.
+    /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
+    /// changed. Use this after renewing certificates.
     public void readFilesAgain() {
         memory.filesToRead = true;
     }
 
-    /// Null when a server can be run here, else a sentence that says what to do: missing programs,
-    /// another version's data, the wrong user, a directory that can't be written.
+    /// Checks whether PostgreSQL can run on this host. Detects missing binaries, data of another
+    /// major version, running as root and a data directory that is not writable.
+    ///
+    /// @return null if it can run, otherwise the problem and its remedy
     public @Nullable String problem() throws InterruptedException {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         String obstacle = now.obstacle();
         if (obstacle == null) {
             obstacle = now.unwritable();
@@ -201,17 +212,16 @@ public final class PostgresManager implements PostgresControl {
         return obstacle != null || now.data.hasData() ? obstacle : now.data.foreignContent();
     }
 
-    /// Opens a connection to the running server as its superuser, for what belongs beside the
-    /// engine.
+    /// Opens a superuser connection to the running server, for work outside the HA engine.
     ///
-    /// @param patience how long any one answer may take
-    public Connection connect(String database, Duration patience) throws SQLException {
-        return Sql.open(site.local().into(database).patient(patience));
+    /// @param timeout how long to wait for each response
+    public Connection connect(String database, Duration timeout) throws SQLException {
+        return Sql.open(instance.local().into(database).withTimeout(timeout));
     }
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         LocalPostgres seen = look.look(now, by);
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
@@ -231,8 +241,8 @@ public final class PostgresManager implements PostgresControl {
         return seen;
     }
 
-    /// With the identifiers from the start, which the member key may still have: directories come
-    /// and go while data is created.
+    /// Includes the identifiers found at startup, because the member key may still contain them.
+    /// Directories are created and removed while the data is initialized.
     private Set<String> location(PostgresInstance now) {
         Set<String> all = new HashSet<>(firstLocation);
         all.addAll(DataLocation.of(now.data.root()));
@@ -243,7 +253,7 @@ public final class PostgresManager implements PostgresControl {
         return switch (now.intents.kind()) {
             case NONE, CLONE, BOOTSTRAP -> DataFacts.Interrupted.NOTHING;
             case RECOVERY -> DataFacts.Interrupted.BOOTSTRAP;
-            // The rewind of an agent that was killed may still finish.
+            // A rewind started by a killed agent may still finish.
             case REWIND ->
                     OrphanedProcesses.on(now) == null
                             ? DataFacts.Interrupted.REWIND
@@ -268,7 +278,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public @Nullable MissingWal missingWal() {
-        return supply.missing();
+        return walDetector.missing();
     }
 
     @Override
@@ -280,7 +290,7 @@ public final class PostgresManager implements PostgresControl {
                         listOf(notice == null || notice.until().hasPassed() ? null : notice.text()),
                         checkpoint.problems(),
                         configuration.problems(),
-                        callbacks.problems(site.settings))
+                        callbacks.problems(instance.settings))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -289,16 +299,17 @@ public final class PostgresManager implements PostgresControl {
         return problem == null ? List.of() : List.of(problem);
     }
 
-    /// Both kinds of agents leave a base configuration and a copy of the dynamic one behind.
+    /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic
+    /// configuration.
     @Override
     public boolean wasNeverManaged() {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         return now.data.hasData() && !now.files.areManaged();
     }
 
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         configuration.join(now);
         return switch (order) {
             case PostgresOrder.Configure(ClusterSettings cluster) -> {
@@ -306,7 +317,7 @@ public final class PostgresManager implements PostgresControl {
                 if (wanted != null) {
                     use(wanted);
                 }
-                yield configuration.configure(site, cluster, by);
+                yield configuration.configure(instance, cluster, by);
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) ->
                     configuration.follow(now, upstream, leading, by);
@@ -337,13 +348,13 @@ public final class PostgresManager implements PostgresControl {
             now.sql.execute("SELECT pg_wal_replay_resume()");
             return OrderResult.DONE;
         } catch (SQLException e) {
-            return new OrderResult.Failed("replay could not be resumed: " + Sql.problem(e));
+            return new OrderResult.Failed("could not resume WAL replay: " + Sql.problem(e));
         }
     }
 
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         health.taskBegins(task);
         try {
             configuration.join(now);
@@ -362,12 +373,12 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
-        return divergence.check(site, source, by);
+        return divergence.check(instance, source, by);
     }
 
     @Override
     public boolean fence(Deadline by) {
-        PostgresInstance now = site;
+        PostgresInstance now = instance;
         synchronized (memory.fences) {
             memory.fences.incrementAndGet();
         }
@@ -378,14 +389,16 @@ public final class PostgresManager implements PostgresControl {
         Duration remaining = by.remaining();
         boolean certain =
                 now.postmaster.fence(
-                        remaining.compareTo(FENCE_PATIENCE) < 0 ? remaining : FENCE_PATIENCE);
+                        remaining.compareTo(FENCE_TIMEOUT) < 0 ? remaining : FENCE_TIMEOUT);
         LOG.log(
                 System.Logger.Level.WARNING,
                 certain
-                        ? "PostgreSQL was fenced: no server process lives"
-                        : "PostgreSQL could not be fenced with certainty");
-        if (running != null && memory.toldRole != null) {
-            // Whatever leads clients here has to go, too, all the more where something still lives.
+                        ? "Fenced PostgreSQL: no server process is running"
+                        : "Could not confirm that PostgreSQL is fenced: server processes may "
+                                + "still be running");
+        if (running != null && memory.callbackRole != null) {
+            // The callback must remove client routing to this host, especially if a process
+            // survived.
             MemberRole role = memory.role;
             callbacks.call(now.settings, Callbacks.Event.ON_STOP, role);
             if (role.isPrimary()) {

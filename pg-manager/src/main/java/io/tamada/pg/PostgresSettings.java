@@ -6,13 +6,13 @@ import io.tamada.pg.config.ServerSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// How this member's PostgreSQL is to be run: the `postgresql` section after merging, understood
-/// and checked.
+/// The parsed and validated `postgresql` section of a member's configuration.
 ///
-/// Immutable; [PostgresManager#settings(PostgresSettings)] replaces them while it runs.
+/// Immutable. Use [PostgresManager#settings(PostgresSettings)] to replace the settings of a running
+/// manager.
 public final class PostgresSettings {
 
-    /// The file in a data directory where agents keep a copy of the dynamic configuration.
+    /// The name of the file in the data directory that holds a copy of the dynamic configuration.
     public static final String DYNAMIC_COPY = ServerSettings.DYNAMIC_COPY;
 
     private final ServerSettings server;
@@ -25,20 +25,23 @@ public final class PostgresSettings {
         return server;
     }
 
-    /// Reads the merged configuration.
+    /// Parses the merged configuration.
     ///
-    /// @param postgresql the `postgresql` section in force, see [#merge]
-    /// @param bootstrap the `bootstrap` section; empty when there is none
-    /// @throws IllegalArgumentException naming the setting, its value and what is expected
+    /// @param postgresql the effective `postgresql` section, see [#merge]
+    /// @param bootstrap the `bootstrap` section; empty if there is none
+    /// @throws IllegalArgumentException if a setting is invalid; the message names the setting, its
+    ///   value and the expected value
     public static PostgresSettings of(
             String scope, MemberName name, ConfigDocument postgresql, ConfigDocument bootstrap) {
         return new PostgresSettings(ServerSettings.of(scope, name, postgresql, bootstrap));
     }
 
-    /// Lays this member's `postgresql` section over the dynamic one.
+    /// Merges the local `postgresql` section into the dynamic one.
     ///
-    /// The dynamic one may not carry what is local to a member, and parameters that all members
-    /// must agree on count from the dynamic one alone.
+    /// Local settings take precedence, except for the parameters that must be equal on all members:
+    /// those come only from the dynamic section. Member-specific settings such as `listen` and
+    /// `data_dir` come only from the local section. An empty local `parameters` section overrides
+    /// nothing.
     public static ConfigDocument merge(ConfigDocument dynamic, ConfigDocument local) {
         return ServerSettings.merge(dynamic, local);
     }
@@ -51,23 +54,23 @@ public final class PostgresSettings {
         return server.dataDir();
     }
 
-    /// The host by which the server is reached from this machine.
+    /// Returns the host name or address for local connections to the server.
     public String localHost() {
         return server.localHost();
     }
 
-    /// What other servers need besides the user's name to log in as superuser here, as libpq writes
-    /// it; null when that is nothing.
+    /// Returns the superuser's password and client certificate settings in libpq format, for
+    /// connections between servers; null if there are none.
     public @Nullable String superuserLogin() {
         return server.superuserLogin();
     }
 
-    /// The name of PostgreSQL's server program, as its processes show it.
+    /// Returns the name of the PostgreSQL server executable, as shown in the process list.
     public String serverProgram() {
         return server.serverProgram();
     }
 
-    /// `use_pg_rewind`.
+    /// Returns the value of `use_pg_rewind`.
     public boolean useRewind() {
         return server.useRewind();
     }
@@ -84,17 +87,19 @@ public final class PostgresSettings {
         return server.removeDataOnMissingWal();
     }
 
-    /// Some replica method needs no running source.
+    /// Whether at least one replica creation method works without a running source server.
     public boolean cloneWithoutLeader() {
         return server.cloneWithoutLeader();
     }
 
-    /// What to publish for clients: address and database, no credentials.
+    /// Returns the connection URL published for clients. It contains the address and the database,
+    /// but no credentials.
     public String connUrl() {
         return server.connUrl();
     }
 
-    /// What to publish for clients behind a proxy; null without `proxy_address`.
+    /// Returns the connection URL published for clients that use a proxy; null if `proxy_address`
+    /// is not set.
     public @Nullable String proxyUrl() {
         return server.proxyUrl();
     }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
-/// A password or the like: never printed, compared in constant time.
+/// A password or other secret. It is masked in `toString()` and compared in constant time.
 public final class Secret {
 
     private final String value;
@@ -17,7 +17,7 @@ public final class Secret {
         return new Secret(value);
     }
 
-    /// The secret itself, for the one place that needs it.
+    /// Returns the secret in clear text.
     public String reveal() {
         return value;
     }

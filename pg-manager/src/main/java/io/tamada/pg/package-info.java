@@ -1,5 +1,5 @@
-/// The local PostgreSQL: [PostgresManager] does what the engine orders, [PostgresSettings] says
-/// how.
+/// Management of the local PostgreSQL server. [PostgresManager] executes the HA engine's commands,
+/// and [PostgresSettings] configures it.
 @NullMarked
 package io.tamada.pg;
 

@@ -114,7 +114,7 @@ class BlockedServerTest extends ServerFixture {
                 "the alarm",
                 () -> {
                     one.apply(new PostgresOrder.StartCheckpoint());
-                    return one.manager.problems().toString().contains("makes no progress");
+                    return one.manager.problems().toString().contains("is making no progress");
                 });
         assertThat(one.sql(CHECKPOINTS)).isEqualTo("1");
     }

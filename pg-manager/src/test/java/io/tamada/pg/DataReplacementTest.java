@@ -97,7 +97,7 @@ class DataReplacementTest {
                 file("volume/data/postmaster.opts"),
                 FileTime.from(recorded.toInstant().plusSeconds(1)));
 
-        assertThat(DataReplacement.obstacle(site())).contains("left as it is");
+        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
     }
 
     @Test
@@ -107,7 +107,7 @@ class DataReplacementTest {
         Files.move(root, folder.resolve("before"));
         file("volume/data/PG_VERSION");
 
-        assertThat(DataReplacement.obstacle(site())).contains("left as it is");
+        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
     }
 
     @Test
@@ -115,7 +115,7 @@ class DataReplacementTest {
         start(Intent.Kind.CLONE).abandon("it failed");
         file("volume/data/PG_VERSION");
 
-        assertThat(DataReplacement.obstacle(site())).contains("left as it is");
+        assertThat(DataReplacement.obstacle(site())).contains("It was not changed");
     }
 
     @Test

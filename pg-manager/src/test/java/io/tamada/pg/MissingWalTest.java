@@ -98,7 +98,7 @@ class MissingWalTest {
 
         assertThat(standby.apply(new PostgresOrder.Follow(primary.upstream(), false)))
                 .isEqualTo(OrderResult.DONE);
-        assertThat(missing().problem()).contains("is gone on one");
+        assertThat(missing().problem()).contains("has been removed from one");
         assertThat(missing().archive()).isFalse();
 
         standby.succeed(new PostgresTask.Reinitialize(primary.upstream(), false));
@@ -123,7 +123,7 @@ class MissingWalTest {
                                 new PostgresTask.StartStandby(
                                         primary.upstream(), false, Duration.ofSeconds(1))))
                 .isEqualTo(new TaskResult.StillStarting());
-        assertThat(missing().problem()).contains("is gone on one");
+        assertThat(missing().problem()).contains("has been removed from one");
         assertThat(standby.look()).isInstanceOf(LocalPostgres.Starting.class);
     }
 

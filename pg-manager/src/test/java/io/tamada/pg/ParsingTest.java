@@ -163,7 +163,8 @@ class ParsingTest {
     void shellWords() {
         assertThat(ShellWords.split("  a 'b c' \"d \\\" $e\" f\\ g '' "))
                 .containsExactly("a", "b c", "d \" $e", "f g", "");
-        assertThatThrownBy(() -> ShellWords.split("a 'b")).hasMessageContaining("open quote");
+        assertThatThrownBy(() -> ShellWords.split("a 'b"))
+                .hasMessageContaining("unterminated quote");
     }
 
     @Test
@@ -243,16 +244,22 @@ class ParsingTest {
 
         assertThat(objections)
                 .containsExactly(
-                        new ParameterError("work_mem", "is not from 64 kB to 2147483647 kB", "64"),
-                        new ParameterError("geqo_seed", "is not from 0 to 1", "0"),
+                        new ParameterError(
+                                "work_mem",
+                                "is outside the valid range 64 kB to 2147483647 kB",
+                                "64"),
+                        new ParameterError("geqo_seed", "is outside the valid range 0 to 1", "0"),
                         new ParameterError(
                                 "wal_level",
                                 "is not allowed (Available values: minimal, replica, logical)",
                                 null),
-                        new ParameterError("fsync", "is wrong: it requires a Boolean value", null),
+                        new ParameterError(
+                                "fsync", "is invalid: it requires a Boolean value", null),
                         new ParameterError("no_such", null, null),
                         new ParameterError(
-                                "the second", "can't be written into a configuration", null));
+                                "the second",
+                                "causes a syntax error in the configuration file",
+                                null));
     }
 
     @Test
@@ -300,7 +307,8 @@ class ParsingTest {
         assertThatThrownBy(() -> of(Map.of("data_dir", "/d", "use_pg_rewind", "maybe")))
                 .hasMessage("postgresql.use_pg_rewind: 'maybe' is not true or false");
         assertThatThrownBy(() -> of(Map.of("data_dir", "/d", "pre_promote", "a 'b")))
-                .hasMessageStartingWith("postgresql.pre_promote: 'a 'b' is not a command line");
+                .hasMessageStartingWith(
+                        "postgresql.pre_promote: 'a 'b' is not a valid command line");
     }
 
     @Test

@@ -474,7 +474,7 @@ class RealPostgresTest extends ServerFixture {
         assertThat(one.manager.problems())
                 .singleElement()
                 .asString()
-                .contains("there is no library gone on this machine");
+                .contains("library gone not found on this host");
     }
 
     @Test
@@ -522,7 +522,8 @@ class RealPostgresTest extends ServerFixture {
                         "no_such");
         assertThat(taken.problems())
                 .hasSize(9)
-                .anyMatch(p -> p.contains("parameters.work_mem: '1kB' is not from 64"))
+                .anyMatch(
+                        p -> p.contains("parameters.work_mem: '1kB' is outside the valid range 64"))
                 .anyMatch(p ->
                         p.contains(
                                 "parameters.wal_sync_method: 'often' is not allowed (Available values: "))
@@ -531,7 +532,7 @@ class RealPostgresTest extends ServerFixture {
                                 "parameters.statement_timeout: '5 parsecs' is not allowed (Valid units"))
                 .anyMatch(p ->
                         p.contains(
-                                "parameters.no_such: this server has no such parameter: left out"));
+                                "parameters.no_such: unrecognized configuration parameter: ignored"));
         assertThat(site.trial.of(wanted)).isEqualTo(taken);
     }
 }

@@ -71,7 +71,7 @@ class RefusedCopyTest {
         long server = replica.postmasterPid();
 
         assertThat(refused(new PostgresTask.Reinitialize(source.upstream(), false)))
-                .contains("pg_hba.conf", "the data is kept");
+                .contains("pg_hba.conf", "the existing data is unchanged");
 
         assertThat(replica.postmasterPid()).isEqualTo(server);
         assertThat(replica.sql("SELECT x FROM public.t")).isEqualTo("7");
@@ -83,7 +83,7 @@ class RefusedCopyTest {
         replica.succeed(new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
 
         assertThat(refused(new PostgresTask.Clone(source.upstream(), false)))
-                .contains("pg_hba.conf", "the data is kept");
+                .contains("pg_hba.conf", "the existing data is unchanged");
 
         replica.succeed(
                 new PostgresTask.StartStandby(source.upstream(), false, TestServer.PATIENCE));

@@ -115,7 +115,8 @@ class ReplicaMethodsTest {
 
         TaskResult.Failed failed = (TaskResult.Failed) cloneFrom(source.upstream());
 
-        assertThat(failed.problem()).contains("absent", "not-there", "empty", "left no cluster");
+        assertThat(failed.problem())
+                .contains("absent", "not-there", "empty", "did not create a database cluster");
         assertThat(failed.retry()).isTrue();
         assertThat(replica.look()).isEqualTo(new LocalPostgres.NoData(null));
         use(Map.of("create_replica_methods", List.of("basebackup")));
@@ -208,7 +209,7 @@ class ReplicaMethodsTest {
                 .contains(
                         "basebackup needs a running source",
                         "needy needs a running source (no_leader is not set)",
-                        "replica method spelt-as-once left no cluster");
+                        "replica method spelt-as-once did not create a database cluster");
     }
 
     @Test

@@ -312,7 +312,7 @@ class ServerCareTest extends ServerFixture {
             TaskResult.Failed failed =
                     (TaskResult.Failed) one.run(new PostgresTask.StartPrimary(TestServer.PATIENCE));
             assertThat(failed.problem())
-                    .contains("ended while starting")
+                    .contains("exited during startup")
                     .contains("could not bind");
         }
         assertThat(((LocalPostgres.Stopped) one.look()).lastFailure()).contains("could not bind");

@@ -102,7 +102,7 @@ class StorageProbeTest {
 
                 Path ballast = disk.resolve("ballast");
                 Files.write(ballast, new byte[30 << 20]);
-                await(probe, "is full: 9 MB are left");
+                await(probe, "is full: 9 MB left");
                 shell("dd if=/dev/zero of=" + disk + "/rest bs=4k status=none || true");
                 await(probe, "No space left on device");
                 Files.delete(ballast);

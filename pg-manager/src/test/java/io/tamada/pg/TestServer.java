@@ -331,7 +331,8 @@ public final class TestServer implements AutoCloseable {
 
     Connection connect(Credentials as) throws SQLException {
         PostgresInstance site = site();
-        return Sql.open(site.target(site.localAddress(false), as, "postgres").patient(PATIENCE));
+        return Sql.open(
+                site.target(site.localAddress(false), as, "postgres").withTimeout(PATIENCE));
     }
 
     public long postmasterPid() {

@@ -72,7 +72,7 @@ class WrongSurroundingsTest {
         TaskResult result = one.run(RESTART);
 
         assertThat(((TaskResult.Failed) result).problem())
-                .contains("the server is left as it runs")
+                .contains("restart refused, the server keeps running")
                 .contains(told);
         assertThat(one.primary().server().timeline()).isNotNull();
         assertThat(one.postmasterPid()).isEqualTo(server);
@@ -94,8 +94,10 @@ class WrongSurroundingsTest {
 
         assertThat(one.manager.problems())
                 .hasSize(2)
-                .anyMatch(p -> p.contains("parameters.no_such: this server has no such parameter"))
-                .anyMatch(p -> p.contains("parameters.work_mem: '1kB' is not from 64"));
+                .anyMatch(
+                        p -> p.contains("parameters.no_such: unrecognized configuration parameter"))
+                .anyMatch(p ->
+                        p.contains("parameters.work_mem: '1kB' is outside the valid range 64"));
         assertThat(one.sql("SHOW work_mem")).isEqualTo("64kB");
         assertThat(one.sql("SHOW deadlock_timeout")).isEqualTo("7s");
         one.succeed(RESTART);
@@ -157,10 +159,10 @@ class WrongSurroundingsTest {
         Path programs = linkToPrograms();
         one.bootstrap();
         Files.delete(programs);
-        keepsRunning("no program postgres", programs.toString(), "postgresql.bin_dir");
+        keepsRunning("executable postgres not found", programs.toString(), "postgresql.bin_dir");
         one.succeed(STOP);
 
-        assertThat(refused()).contains("no program postgres", "postgresql.bin_dir");
+        assertThat(refused()).contains("executable postgres not found", "postgresql.bin_dir");
         assertThat(one.look()).isInstanceOf(LocalPostgres.Stopped.class);
 
         Files.createSymbolicLink(programs, UnpackedServer.ofThisMachine());
@@ -178,7 +180,7 @@ class WrongSurroundingsTest {
         }
         Files.delete(programs);
         Files.createSymbolicLink(programs, others);
-        keepsRunning("but the programs are of 11", "postgresql.bin_dir");
+        keepsRunning("but the binaries are version 11", "postgresql.bin_dir");
 
         Files.delete(programs);
         Files.createSymbolicLink(programs, UnpackedServer.ofThisMachine());
@@ -196,7 +198,7 @@ class WrongSurroundingsTest {
         String right = Files.readString(version);
         Files.writeString(version, "11\n");
 
-        assertThat(refused()).contains("is of PostgreSQL 11", "postgresql.bin_dir");
+        assertThat(refused()).contains("was initialized by PostgreSQL 11", "postgresql.bin_dir");
         assertThat(one.look()).isInstanceOf(LocalPostgres.Stopped.class);
 
         Files.writeString(version, right);
@@ -222,7 +224,7 @@ class WrongSurroundingsTest {
         assertThat(one.manager.problems())
                 .singleElement()
                 .asString()
-                .contains("postgresql.callbacks.on_start", "hang", "has not ended");
+                .contains("postgresql.callbacks.on_start", "hang", "is still running");
         Object all = Objects.requireNonNull(one.section.put("callbacks", Map.of()));
         one.manager.settings(one.settings());
         assertThat(one.manager.problems()).isEmpty();
@@ -250,9 +252,7 @@ class WrongSurroundingsTest {
         assertThat(one.run(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE)))
                 .isInstanceOfSatisfying(
                         TaskResult.Failed.class,
-                        failed ->
-                                assertThat(failed.problem())
-                                        .contains("pre_promote did not end in time"));
+                        failed -> assertThat(failed.problem()).contains("pre_promote timed out"));
         use("before_stop", hangs);
         one.succeed(STOP);
     }

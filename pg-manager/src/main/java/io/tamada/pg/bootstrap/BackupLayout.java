@@ -20,11 +20,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where a base backup puts WAL and tablespaces: where the options say, else where the replaced
-/// data had them, else where the source has them.
+/// The WAL and tablespace locations of a base backup. They come from the options, otherwise from
+/// the replaced data directory, otherwise from the source server.
 ///
-/// @param wal null for the data directory itself
-/// @param arguments what `pg_basebackup` needs for that besides the user's options
+/// @param wal the WAL directory; null if it is inside the data directory
+/// @param arguments the `pg_basebackup` arguments needed in addition to the user's options
 public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arguments) {
 
     private static final System.Logger LOG = System.getLogger(BackupLayout.class.getName());
@@ -33,16 +33,16 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
             "SELECT oid::text, pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'";
 
     static BackupLayout of(
-            PostgresInstance site, ServerAddress source, ProgramOptions options, Intent intent)
+            PostgresInstance instance, ServerAddress source, ProgramOptions options, Intent intent)
             throws InterruptedException {
         List<String> arguments = new ArrayList<>();
         Path wal = options.walDirectory();
         if (wal == null && intent.walLink() != null) {
             wal = intent.walLink();
-            arguments.add((site.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=") + wal);
+            arguments.add((instance.version().atLeast(100_000) ? "--waldir=" : "--xlogdir=") + wal);
         }
         List<Path> tablespaces = new ArrayList<>();
-        locations(site, source)
+        locations(instance, source)
                 .forEach((oid, location) -> {
                     Path mapped = mapped(options, location);
                     Path before = intent.links().get("pg_tblspc/" + oid);
@@ -73,10 +73,10 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         return path.replace("=", "\\=");
     }
 
-    /// The source's tablespace locations by OID; none when it can't be asked.
-    private static Map<String, String> locations(PostgresInstance site, ServerAddress source) {
+    /// Returns the source's tablespace locations by OID; empty if the query fails.
+    private static Map<String, String> locations(PostgresInstance instance, ServerAddress source) {
         Map<String, String> locations = new TreeMap<>();
-        try (Connection connection = Sql.open(SourceCheck.target(site, source));
+        try (Connection connection = Sql.open(SourceCheck.target(instance, source));
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(TABLESPACES)) {
             while (rows.next()) {
@@ -85,7 +85,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.DEBUG,
-                    "The tablespaces of the source can't be read: {0}",
+                    "Could not read the tablespaces of the source server: {0}",
                     Sql.problem(e));
         }
         return locations;
@@ -95,16 +95,16 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         return wal == null ? List.of() : List.of(wal);
     }
 
-    /// Why `pg_basebackup` would refuse a directory even after the data is deleted; null when it
-    /// would find all of them empty.
+    /// Returns why `pg_basebackup` would reject a directory even after the data is deleted; null if
+    /// all directories would be empty.
     public @Nullable String obstacle(Path root, Intent intent) throws IOException {
         List<Path> outside = new ArrayList<>(walDirectories());
         outside.addAll(tablespaces);
         for (Path directory : Stream.concat(Stream.of(root), outside.stream()).toList()) {
             if (Files.exists(directory.resolve("lost+found"))) {
                 return directory
-                        + " is the top of a file system and holds lost+found, and pg_basebackup fills empty"
-                        + " directories only: use a directory below it";
+                        + " is a mount point that contains lost+found, and pg_basebackup "
+                        + "requires an empty directory: use a subdirectory";
             }
         }
         outside.removeAll(intent.walDirectories());
@@ -112,9 +112,9 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
             for (Path entry : DataDirectory.entries(directory)) {
                 if (!intent.coversInTablespace(entry)) {
                     return entry
-                            + " does not belong to this data directory, and pg_basebackup needs "
+                            + " does not belong to this data directory, and pg_basebackup requires "
                             + directory
-                            + " empty: move it away";
+                            + " to be empty: move it elsewhere";
                 }
             }
         }

@@ -25,15 +25,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of a running server by `pg_basebackup`.
+/// Copies a running server with `pg_basebackup`.
 public final class BaseBackup {
 
     private static final System.Logger LOG = System.getLogger(BaseBackup.class.getName());
     private static final int ATTEMPTS = 2;
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /// A server that was stopped here a moment ago may still have its sender.
-    private static final Duration MOMENT = Duration.ofSeconds(1);
+    /// The WAL sender of a standby that has just been stopped may still be running on the source.
+    private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     private static final Set<String> FORBIDDEN =
@@ -52,37 +52,38 @@ public final class BaseBackup {
 
     private static final Pattern PROGRESS = Pattern.compile("\\s*(\\d+)/(\\d+) kB \\((\\d+)%\\).*");
 
-    /// Replaces the data once it is known that the source lets it be copied.
+    /// Replaces the data after checking that the source accepts a base backup.
     ///
-    /// @return null when it worked, else why not: the data is as it was, or the directory is empty
+    /// @return null on success, otherwise the reason; the data is then unchanged or the directory
+    ///   is empty
     @Nullable String run(
-            PostgresInstance site,
+            PostgresInstance instance,
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        String refusal = refusal(site, source, options, replacement.intent());
+        String refusal = refusal(instance, source, options, replacement.intent());
         if (refusal != null) {
             return refusal;
         }
         try {
-            return copy(site, source, options, replacement, progress);
+            return copy(instance, source, options, replacement, progress);
         } catch (InterruptedException e) {
-            replacement.abandon("the base backup was cancelled half-way");
+            replacement.abandon("the base backup was cancelled");
             throw e;
         }
     }
 
     private static @Nullable String copy(
-            PostgresInstance site,
+            PostgresInstance instance,
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         String problem = "";
-        BackupLayout layout = BackupLayout.of(site, source, options, replacement.intent());
+        BackupLayout layout = BackupLayout.of(instance, source, options, replacement.intent());
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
                 Thread.sleep(PAUSE);
@@ -90,8 +91,8 @@ public final class BaseBackup {
             replacement.start(
                     layout.walDirectories(),
                     layout.tablespaces(),
-                    "a base backup of " + source.urlForm() + " replaces it");
-            CommandResult result = attempt(site, source, options, layout, progress);
+                    "replacing it with a base backup of " + source.urlForm());
+            CommandResult result = attempt(instance, source, options, layout, progress);
             if (result.succeeded()) {
 
                 return null;
@@ -103,62 +104,68 @@ public final class BaseBackup {
         return problem;
     }
 
-    /// Asks for a base backup while the old data is still there.
+    /// Checks that a base backup can start, before the old data is deleted.
     ///
-    /// @return null when it can begin, or there is nothing to lose; else why not
+    /// @return null if it can start or there is no data to lose, otherwise the reason
     @Nullable String refusal(
-            PostgresInstance site, ServerAddress source, ProgramOptions options, Intent intent)
+            PostgresInstance instance, ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
-        String missing = site.binaries.missing("pg_basebackup");
-        if (missing != null || site.data.isEmpty()) {
+        String missing = instance.binaries.missing("pg_basebackup");
+        if (missing != null || instance.data.isEmpty()) {
             return missing;
         }
         String occupied =
-                BackupLayout.of(site, source, options, intent).obstacle(site.data.root(), intent);
+                BackupLayout.of(instance, source, options, intent)
+                        .obstacle(instance.data.root(), intent);
         if (occupied != null) {
-            return occupied + "; the data is kept as it is";
+            return occupied + "; the existing data is unchanged";
         }
         String problem = null;
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
-                Thread.sleep(MOMENT);
+                Thread.sleep(SHORT_PAUSE);
             }
-            // In this order: the program's own sender would still be counted.
-            problem = lacking(site, source, options);
+            // Check capacity first: the WAL sender of the trial connection would be counted.
+            problem = lacking(instance, source, options);
             if (problem == null) {
-                problem = connect(site, source, options);
+                problem = connect(instance, source, options);
             }
             if (problem == null) {
                 return null;
             }
         }
-        return problem + "; the data is kept as it is";
+        return problem + "; the existing data is unchanged";
     }
 
-    /// The program itself connects, by all its options, and then finds that the directory it should
-    /// fill is not empty. Before PostgreSQL 11 it looks at the directory first.
+    /// Tests the connection with `pg_basebackup` itself: it connects with all its options and then
+    /// fails on a target directory that is not empty. Before PostgreSQL 11 it checks the directory
+    /// first.
     private static @Nullable String connect(
-            PostgresInstance site, ServerAddress source, ProgramOptions options)
+            PostgresInstance instance, ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                ToolLogin.to(site, source, site.settings.replication, site.settings.database)) {
+                ToolLogin.to(
+                        instance,
+                        source,
+                        instance.settings.replication,
+                        instance.settings.database)) {
             Command command =
-                    Command.of(arguments(site, login.directory(), login.conninfo(), options))
+                    Command.of(arguments(instance, login.directory(), login.conninfo(), options))
                             .with(login.environment())
                             .with("LC_ALL", "C");
-            CommandResult result = site.runner.run(command, ANSWER_MAX);
+            CommandResult result = instance.runner.run(command, ANSWER_MAX);
             return result.err().contains("exists but is not empty")
                     ? null
                     : result.problem("base backup of " + source.urlForm());
         }
     }
 
-    /// What of the source a base backup would lack: two senders, one of them for the WAL, and a
-    /// slot that keeps the WAL until then. That of the server here will be free.
+    /// Checks that the source has two free WAL senders (one for the WAL stream) and a free slot to
+    /// retain the WAL. The local server's WAL sender counts as free.
     private static @Nullable String lacking(
-            PostgresInstance site, ServerAddress source, ProgramOptions options) {
+            PostgresInstance instance, ServerAddress source, ProgramOptions options) {
         boolean ownSlot =
-                site.data.version().atLeast(100_000)
+                instance.data.version().atLeast(100_000)
                         && !options.has("no-slot")
                         && !options.has("slot");
         String query =
@@ -172,48 +179,52 @@ public final class BaseBackup {
                                 + " CASE WHEN current_setting('max_replication_slots')::int < %d +"
                                 + " (SELECT count(*) FROM pg_replication_slots)"
                                 + " THEN 'max_replication_slots' END)",
-                        Sql.literal(site.settings.name.value()),
+                        Sql.literal(instance.settings.name.value()),
                         ownSlot ? 1 : 0);
-        try (Connection connection = Sql.open(SourceCheck.target(site, source))) {
+        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
             String lacking = Sql.one(connection, query);
             return lacking == null || lacking.isEmpty()
                     ? null
                     : source.urlForm()
-                            + " has no room for a base backup: raise its "
+                            + " has no capacity for a base backup: increase "
                             + lacking
-                            + ", or end what uses them up";
+                            + " on it, or release unused WAL senders or slots";
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.DEBUG,
-                    "The source does not tell what room it has: {0}",
+                    "Could not check the free WAL senders and slots of the source server: {0}",
                     Sql.problem(e));
             return null;
         }
     }
 
     private static CommandResult attempt(
-            PostgresInstance site,
+            PostgresInstance instance,
             ServerAddress source,
             ProgramOptions options,
             BackupLayout layout,
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                ToolLogin.to(site, source, site.settings.replication, site.settings.database)) {
+                ToolLogin.to(
+                        instance,
+                        source,
+                        instance.settings.replication,
+                        instance.settings.database)) {
             Command command =
-                    Command.of(arguments(site, site.data.root(), login.conninfo(), options))
+                    Command.of(arguments(instance, instance.data.root(), login.conninfo(), options))
                             .plus(layout.arguments())
                             .with(login.environment())
                             .with("LC_ALL", "C")
-                            .tellingLines(new Meter(progress)::line);
-            return site.runner.run(command, CommandRunner.UNLIMITED);
+                            .onErrorLine(new Meter(progress)::line);
+            return instance.runner.run(command, CommandRunner.UNLIMITED);
         }
     }
 
     private static List<String> arguments(
-            PostgresInstance site, Path into, String conninfo, ProgramOptions options)
+            PostgresInstance instance, Path into, String conninfo, ProgramOptions options)
             throws InterruptedException {
-        PgVersion version = site.version();
+        PgVersion version = instance.version();
         Set<String> except = new HashSet<>(FORBIDDEN);
         boolean onServer =
                 options.values("compress").stream().anyMatch(how -> how.startsWith("server"));
@@ -224,12 +235,12 @@ public final class BaseBackup {
                 .forEach(name ->
                         LOG.log(
                                 System.Logger.Level.ERROR,
-                                "postgresql.basebackup: option {0} can''t be given: left out",
+                                "postgresql.basebackup: option {0} is not allowed and is ignored",
                                 name));
         List<String> argv =
                 new ArrayList<>(
                         List.of(
-                                site.binaries.path("pg_basebackup"),
+                                instance.binaries.path("pg_basebackup"),
                                 "--pgdata=" + into,
                                 version.atLeast(100_000)
                                         ? "--wal-method=stream"
@@ -239,14 +250,15 @@ public final class BaseBackup {
             argv.add("--progress");
         }
         if (!options.has("checkpoint")) {
-            // A replica is wanted now; `checkpoint: spread` in the options spares a busy primary.
+            // Do not delay the replica. Setting `checkpoint: spread` reduces the load on a busy
+            // primary.
             argv.add("--checkpoint=fast");
         }
         argv.addAll(options.arguments(except));
         return argv;
     }
 
-    /// Turns the program's progress lines into a sentence with percent, rate and what remains.
+    /// Converts the progress output of `pg_basebackup` to percent done, rate and remaining time.
     public static final class Meter {
         private final TaskProgress progress;
         private long firstKilobytes = -1;
@@ -267,7 +279,7 @@ public final class BaseBackup {
             }
         }
 
-        /// A line for every tenth of the way, however long it takes.
+        /// Logs one line per 10 percent of progress.
         private void log(String text) {
             long tenths = Long.parseLong(text.substring(0, text.indexOf('%'))) / 10;
             if (tenths > loggedTenths) {

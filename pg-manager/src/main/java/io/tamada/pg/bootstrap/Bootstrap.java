@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a new cluster into the world: `initdb` or the user's method, then roles and scripts.
+/// Bootstraps a new cluster: runs `initdb` or a custom method, then creates roles and runs scripts.
 public final class Bootstrap {
 
     private static final System.Logger LOG = System.getLogger(Bootstrap.class.getName());
@@ -56,20 +56,21 @@ public final class Bootstrap {
         this.callbacks = callbacks;
     }
 
-    /// Creates the data and starts it. An interrupted bootstrap whose data is complete is resumed.
-    public TaskResult initialize(PostgresInstance site, TaskProgress progress, long fence)
+    /// Creates the data directory and starts the server. Resumes an interrupted bootstrap whose
+    /// data is complete.
+    public TaskResult initialize(PostgresInstance instance, TaskProgress progress, long fence)
             throws InterruptedException {
         memory.created = null;
-        Intent left = site.intents.read();
+        Intent left = instance.intents.read();
         Intent resumed = left != null && left.kind() == Intent.Kind.RECOVERY ? left : null;
-        String obstacle = obstacle(site, resumed != null);
+        String obstacle = obstacle(instance, resumed != null);
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
-        BootstrapSettings.Custom custom = site.settings.bootstrap.custom();
+        BootstrapSettings.Custom custom = instance.settings.bootstrap.custom();
         memory.bootstrapping = true;
         memory.created = resumed;
-        String problem = resumed == null ? create(site, custom, progress) : null;
+        String problem = resumed == null ? create(instance, custom, progress) : null;
         if (problem != null) {
             return new TaskResult.Failed(problem, true);
         }
@@ -79,48 +80,52 @@ public final class Bootstrap {
                         : PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP);
         boolean recovered =
                 resumed != null
-                        && !site.data.hasRecoverySignal()
-                        && timeline(site) > resumed.timeline();
+                        && !instance.data.hasRecoverySignal()
+                        && timeline(instance) > resumed.timeline();
         return start.start(
-                site, mode(recovered ? null : custom), site.settings.startTimeout, fence);
+                instance, mode(recovered ? null : custom), instance.settings.startTimeout, fence);
     }
 
     /// @return null on success, else the reason
     private @Nullable String create(
-            PostgresInstance site, BootstrapSettings.@Nullable Custom custom, TaskProgress progress)
+            PostgresInstance instance,
+            BootstrapSettings.@Nullable Custom custom,
+            TaskProgress progress)
             throws InterruptedException {
         memory.fill(true);
         try {
-            OrphanedProcesses.end(site);
-            Intent left = site.intents.read();
-            if (left != null && site.data.hasData()) {
-                // It may be complete, and there is no leader to copy it from again.
-                DataRemoval.moveAside(site.data, left);
-                site.intents.delete();
+            OrphanedProcesses.end(instance);
+            Intent left = instance.intents.read();
+            if (left != null && instance.data.hasData()) {
+                // The data may be complete, and there is no leader to copy it from again.
+                DataRemoval.moveAside(instance.data, left);
+                instance.intents.delete();
             }
-            DataReplacement replacement = DataReplacement.of(site, Intent.Kind.BOOTSTRAP);
-            Path wal = custom == null ? site.settings.bootstrap.initdb().walDirectory() : null;
+            DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.BOOTSTRAP);
+            Path wal = custom == null ? instance.settings.bootstrap.initdb().walDirectory() : null;
             replacement.start(
                     wal == null ? List.of() : List.of(wal),
                     List.of(),
-                    "an interrupted clone or bootstrap has left it");
+                    "it is left over from an interrupted clone or bootstrap");
             memory.created = replacement.intent();
             String problem =
-                    custom == null ? initdb(site, progress) : custom(site, custom, progress);
+                    custom == null
+                            ? initdb(instance, progress)
+                            : custom(instance, custom, progress);
             if (problem == null) {
-                site.intents.write(replacement.intent().recovering(timeline(site)));
+                instance.intents.write(replacement.intent().recovering(timeline(instance)));
             }
             return problem;
         } catch (IOException e) {
-            return "a new cluster can't be made: " + e;
+            return "could not initialize a new cluster: " + e;
         } finally {
             memory.fill(false);
         }
     }
 
-    /// The latest timeline in the control file. The end of recovery raises it.
-    private static int timeline(PostgresInstance site) throws InterruptedException {
-        ControlData control = site.control.read(Binaries.QUICK);
+    /// Returns the latest timeline in the control file. It increases at the end of recovery.
+    private static int timeline(PostgresInstance instance) throws InterruptedException {
+        ControlData control = instance.control.read(Binaries.QUICK);
         return control == null ? 0 : control.latestTimeline().value();
     }
 
@@ -136,121 +141,129 @@ public final class Bootstrap {
                 : new ServerStart.Mode.Primary();
     }
 
-    private static @Nullable String obstacle(PostgresInstance site, boolean resumes)
+    private static @Nullable String obstacle(PostgresInstance instance, boolean resumes)
             throws InterruptedException {
-        String obstacle = site.obstacle();
+        String obstacle = instance.obstacle();
         if (obstacle == null) {
-            obstacle = site.unwritable();
+            obstacle = instance.unwritable();
         }
         if (obstacle != null || resumes) {
             return obstacle;
         }
         try {
-            obstacle = DataReplacement.obstacle(site);
+            obstacle = DataReplacement.obstacle(instance);
             if (obstacle == null
-                    && site.data.hasData()
-                    && site.intents.kind() == Intent.Kind.CLONE) {
+                    && instance.data.hasData()
+                    && instance.intents.kind() == Intent.Kind.CLONE) {
                 return "data directory "
-                        + site.data.root()
-                        + " holds an interrupted clone or a restored backup:"
-                        + " empty it, or delete its .intent file to use the data";
+                        + instance.data.root()
+                        + " contains an interrupted clone or a restored backup: empty it, or "
+                        + "delete its .intent file to use the data";
             }
-            return obstacle != null ? obstacle : DataRemoval.tooManyFailures(site.data);
+            return obstacle != null ? obstacle : DataRemoval.tooManyFailures(instance.data);
         } catch (IOException e) {
-            return "data directory " + site.data.root() + " can't be read: " + e.getMessage();
+            return "could not read data directory " + instance.data.root() + ": " + e.getMessage();
         }
     }
 
-    private static @Nullable String initdb(PostgresInstance site, TaskProgress progress)
+    private static @Nullable String initdb(PostgresInstance instance, TaskProgress progress)
             throws IOException, InterruptedException {
         progress.state(PostgresState.INITIALIZING);
-        String problem = Initdb.run(site);
+        String problem = Initdb.run(instance);
         if (problem != null) {
             progress.state(PostgresState.INITDB_FAILED);
             return problem;
         }
-        appendHba(site);
+        appendHba(instance);
         return null;
     }
 
-    private static void appendHba(PostgresInstance site) throws IOException {
-        var parameters = site.settings.parameters.base();
+    private static void appendHba(PostgresInstance instance) throws IOException {
+        var parameters = instance.settings.parameters.base();
         boolean own = parameters != null && parameters.containsKey("hba_file");
-        if (site.settings.hba.base() == null && !own) {
-            site.files.appendHba(site.settings.bootstrap.hba());
+        if (instance.settings.hba.base() == null && !own) {
+            instance.files.appendHba(instance.settings.bootstrap.hba());
         }
     }
 
     private static @Nullable String custom(
-            PostgresInstance site, BootstrapSettings.Custom method, TaskProgress progress)
+            PostgresInstance instance, BootstrapSettings.Custom method, TaskProgress progress)
             throws IOException, InterruptedException {
         progress.state(PostgresState.CUSTOM_BOOTSTRAP);
         List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
         if (!method.noParams()) {
-            argv.add("--scope=" + site.settings.scope);
-            argv.add("--datadir=" + site.data.root());
+            argv.add("--scope=" + instance.settings.scope);
+            argv.add("--datadir=" + instance.data.root());
         }
-        // Without the usual parameters it still gets those of its own.
+        // The method's own options are passed even with no_params.
         method.arguments().forEach((name, value) -> argv.add("--" + name + "=" + value));
         CommandResult result =
-                site.runner.run(
-                        Command.of(argv).tellingLines(line -> progress.detail(line)),
+                instance.runner.run(
+                        Command.of(argv).onErrorLine(line -> progress.detail(line)),
                         CommandRunner.UNLIMITED);
         if (!result.succeeded()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             return result.problem("bootstrap method " + method.name());
         }
-        if (!site.data.hasData()) {
+        if (!instance.data.hasData()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
-            return "bootstrap method " + method.name() + " left no cluster in " + site.data.root();
+            return "bootstrap method "
+                    + method.name()
+                    + " did not create a database cluster in "
+                    + instance.data.root();
         }
-        site.data.closeToOthers();
-        site.files.restoreBackups();
-        Files.deleteIfExists(site.data.file("promote"));
-        appendHba(site);
+        instance.data.closeToOthers();
+        instance.files.restoreBackups();
+        Files.deleteIfExists(instance.data.file("promote"));
+        appendHba(instance);
         return null;
     }
 
-    /// Users, rights and the user's script; afterwards the cluster is in service.
-    public TaskResult finish(PostgresInstance site, TaskProgress progress)
+    /// Creates roles, grants privileges and runs `post_bootstrap`. The cluster is then in service.
+    public TaskResult finish(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
-        String script = site.settings.bootstrap.postCommand();
+        String script = instance.settings.bootstrap.postCommand();
         try (Connection connection =
-                TemporaryLogin.open(site, site.local().patient(site.settings.startTimeout))) {
-            Roles.superuser(connection, site.settings);
+                TemporaryLogin.open(
+                        instance, instance.local().withTimeout(instance.settings.startTimeout))) {
+            Roles.superuser(connection, instance.settings);
             if (script != null && !script.isBlank()) {
                 progress.detail("post_bootstrap");
-                TaskResult.Failed failure = postCommand(site, script);
+                TaskResult.Failed failure = postCommand(instance, script);
                 if (failure != null) {
                     return failure;
                 }
             }
-            Roles.others(connection, site.settings, site.version());
-            site.intents.delete();
+            Roles.others(connection, instance.settings, instance.version());
+            instance.intents.delete();
         } catch (SQLException e) {
             return new TaskResult.Failed(
-                    "roles could not be made in the new cluster: " + Sql.problem(e), true);
+                    "could not create roles in the new cluster: " + Sql.problem(e), true);
         } catch (IOException e) {
-            return new TaskResult.Failed("post_bootstrap could not be run: " + e, true);
+            return new TaskResult.Failed("could not run post_bootstrap: " + e, true);
         }
         memory.bootstrapping = false;
-        memory.toldRole = MemberRole.PRIMARY;
+        memory.callbackRole = MemberRole.PRIMARY;
         memory.role = MemberRole.PRIMARY;
-        saveBackups(site);
-        configuration.becomeOrdinary(site);
-        callbacks.call(site.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
+        saveBackups(instance);
+        configuration.becomeOrdinary(instance);
+        callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
         return TaskResult.success();
     }
 
-    private static TaskResult.@Nullable Failed postCommand(PostgresInstance site, String script)
+    private static TaskResult.@Nullable Failed postCommand(PostgresInstance instance, String script)
             throws IOException, InterruptedException {
-        ServerAddress address = site.localAddress(site.settings.useUnixSocket);
+        ServerAddress address = instance.localAddress(instance.settings.useUnixSocket);
         try (ToolLogin login =
-                ToolLogin.to(site, address, site.settings.superuser, site.settings.database)) {
+                ToolLogin.to(
+                        instance,
+                        address,
+                        instance.settings.superuser,
+                        instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(script));
             argv.add(login.conninfo());
             CommandResult result =
-                    site.runner.run(
+                    instance.runner.run(
                             Command.of(argv)
                                     .with(login.environment())
                                     .with(
@@ -263,19 +276,19 @@ public final class Bootstrap {
         }
     }
 
-    public static void saveBackups(PostgresInstance site) {
+    public static void saveBackups(PostgresInstance instance) {
         try {
-            site.files.saveBackups();
+            instance.files.saveBackups();
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Copies of the configuration files can''t be kept: {0}",
+                    "Could not back up the configuration files: {0}",
                     e.toString());
         }
     }
 
-    /// Moves aside what this manager has just created, and nothing else.
-    public TaskResult discard(PostgresInstance site, TaskProgress progress)
+    /// Moves aside the data that this manager has just created. Never moves other data.
+    public TaskResult discard(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
         Intent created = memory.created;
         if (created == null) {
@@ -283,11 +296,11 @@ public final class Bootstrap {
         }
         TaskResult stopped =
                 stop.stop(
-                        site,
+                        instance,
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.IMMEDIATE,
                                 false,
-                                site.settings.startTimeout,
+                                instance.settings.startTimeout,
                                 false),
                         progress);
         if (!stopped.succeeded()) {
@@ -296,13 +309,13 @@ public final class Bootstrap {
         memory.bootstrapping = false;
         memory.role = MemberRole.UNINITIALIZED;
         try {
-            DataRemoval.moveAside(site.data, created);
-            site.intents.delete();
+            DataRemoval.moveAside(instance.data, created);
+            instance.intents.delete();
             memory.created = null;
             return TaskResult.success();
         } catch (IOException e) {
             return new TaskResult.Failed(
-                    "the data of the failed bootstrap can't be moved aside: " + e, true);
+                    "could not move the data of the failed bootstrap aside: " + e, true);
         }
     }
 }

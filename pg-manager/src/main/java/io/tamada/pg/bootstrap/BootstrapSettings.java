@@ -7,20 +7,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The `bootstrap` section, as far as it concerns PostgreSQL.
+/// The PostgreSQL settings of the `bootstrap` section.
 ///
 /// @param initdb options of `initdb`
 /// @param custom the method that replaces `initdb`; null for none
 /// @param hba lines to append to `pg_hba.conf` after `initdb`
-/// @param postCommand run once the new cluster accepts connections; null for nothing
+/// @param postCommand the command to run once the new cluster accepts connections; null for none
 public record BootstrapSettings(
         ProgramOptions initdb,
         @Nullable Custom custom,
         List<String> hba,
         @Nullable String postCommand) {
 
-    /// @param command what to run, as a shell splits it
-    /// @param arguments further options `--name=value`
+    /// A custom bootstrap method.
+    ///
+    /// @param command the command line, split as a shell does
+    /// @param arguments additional options, passed as `--name=value`
     /// @param recoveryConf recovery settings for the first start
     record Custom(
             String name,

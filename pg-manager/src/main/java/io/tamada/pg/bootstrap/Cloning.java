@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the data directory from somewhere else, by the first method that works.
+/// Creates a replica with the first replica creation method that succeeds.
 public final class Cloning {
 
     private static final System.Logger LOG = System.getLogger(Cloning.class.getName());
@@ -41,123 +41,137 @@ public final class Cloning {
         this.memory = memory;
     }
 
-    /// Fills a directory that is empty or holds the leftovers of recorded work. A complete cluster
-    /// is replaced too, as [PostgresTask.Clone] promises; the engine never orders that.
+    /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A
+    /// complete cluster is also replaced, as [PostgresTask.Clone] specifies, but the engine never
+    /// requests that.
     public TaskResult clone(
-            PostgresInstance site, Upstream source, boolean baseBackupOnly, TaskProgress progress)
+            PostgresInstance instance,
+            Upstream source,
+            boolean baseBackupOnly,
+            TaskProgress progress)
             throws InterruptedException {
         memory.created = null;
         try {
-            Intent left = site.intents.read();
+            Intent left = instance.intents.read();
             if (left != null
                     && left.kind() == Intent.Kind.RECOVERY
-                    && site.postmaster.find() == null) {
-                // Another member has bootstrapped the cluster meanwhile.
-                DataRemoval.moveAside(site.data, left);
-                site.intents.delete();
+                    && instance.postmaster.find() == null) {
+                // Another member has bootstrapped the cluster in the meantime.
+                DataRemoval.moveAside(instance.data, left);
+                instance.intents.delete();
             }
             String obstacle =
-                    site.data.hasData() || !Files.isDirectory(site.data.root())
+                    instance.data.hasData() || !Files.isDirectory(instance.data.root())
                             ? null
-                            : DataReplacement.obstacle(site);
+                            : DataReplacement.obstacle(instance);
             return obstacle == null
-                    ? replace(site, source, baseBackupOnly, progress)
+                    ? replace(instance, source, baseBackupOnly, progress)
                     : new TaskResult.Failed(obstacle, false);
         } catch (IOException e) {
-            return new TaskResult.Failed("the data directory can't be filled: " + e, true);
+            return new TaskResult.Failed("could not create the replica: " + e, true);
         }
     }
 
-    /// Replaces whatever of PostgreSQL is in the directory: an operator or an option has asked for
-    /// it.
+    /// Replaces any PostgreSQL data in the directory, as requested by an operator or a setting.
     public TaskResult replace(
-            PostgresInstance site, Upstream source, boolean baseBackupOnly, TaskProgress progress)
+            PostgresInstance instance,
+            Upstream source,
+            boolean baseBackupOnly,
+            TaskProgress progress)
             throws InterruptedException {
-        OrphanedProcesses.end(site);
-        String obstacle = obstacle(site);
-        if (obstacle == null && site.postmaster.find() != null) {
+        OrphanedProcesses.end(instance);
+        String obstacle = obstacle(instance);
+        if (obstacle == null && instance.postmaster.find() != null) {
             obstacle =
-                    "a server runs on "
-                            + site.data.root()
-                            + ": stop it before its data is replaced";
+                    "a server is running on "
+                            + instance.data.root()
+                            + ": stop it before replacing its data";
         }
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
-        String unkept = saveWhatIsLost(site, source);
+        String unkept = saveWhatIsLost(instance, source);
         if (unkept != null) {
             return new TaskResult.Failed(unkept, true);
         }
         memory.fill(true);
         memory.forgetUp();
-        if (memory.toldRole != null) {
-            memory.toldRole = MemberRole.UNINITIALIZED;
+        if (memory.callbackRole != null) {
+            memory.callbackRole = MemberRole.UNINITIALIZED;
         }
         progress.state(PostgresState.CREATING_REPLICA);
         try {
-            return byMethods(site, source, methods(site, source, baseBackupOnly), progress);
+            return byMethods(instance, source, methods(instance, source, baseBackupOnly), progress);
         } catch (IOException e) {
-            return new TaskResult.Failed("the data directory can't be filled: " + e, true);
+            return new TaskResult.Failed("could not create the replica: " + e, true);
         } finally {
             memory.fill(false);
             progress.state(PostgresState.STOPPED);
         }
     }
 
-    private static @Nullable String obstacle(PostgresInstance site) throws InterruptedException {
-        String obstacle = site.obstacle();
+    private static @Nullable String obstacle(PostgresInstance instance)
+            throws InterruptedException {
+        String obstacle = instance.obstacle();
         if (obstacle == null) {
-            obstacle = site.unwritable();
+            obstacle = instance.unwritable();
         }
-        return obstacle == null && !site.data.hasData() ? site.data.foreignContent() : obstacle;
+        return obstacle == null && !instance.data.hasData()
+                ? instance.data.foreignContent()
+                : obstacle;
     }
 
-    /// Why the data can't be replaced, as far as that can be told while its server still runs; null
-    /// when nothing is known to be in the way.
-    public @Nullable String refusal(PostgresInstance site, Upstream source, boolean baseBackupOnly)
+    /// Runs the checks that are possible while the server is still running.
+    ///
+    /// @return why the data cannot be replaced; null if no problem was found
+    public @Nullable String refusal(
+            PostgresInstance instance, Upstream source, boolean baseBackupOnly)
             throws InterruptedException {
-        String obstacle = obstacle(site);
-        List<ReplicaMethod> methods = methods(site, source, baseBackupOnly);
+        String obstacle = obstacle(instance);
+        List<ReplicaMethod> methods = methods(instance, source, baseBackupOnly);
         if (obstacle != null
                 || methods.isEmpty()
                 || !(methods.getFirst() instanceof ReplicaMethod.BaseBackupMethod(var options))) {
             return obstacle;
         }
-        ServerAddress address = RecoverySettings.address(source, site.settings);
+        ServerAddress address = RecoverySettings.address(source, instance.settings);
         try {
             return address == null
                     ? NO_SOURCE
                     : baseBackup.refusal(
-                            site,
+                            instance,
                             address,
                             options,
-                            DataReplacement.of(site, Intent.Kind.CLONE).intent());
+                            DataReplacement.of(instance, Intent.Kind.CLONE).intent());
         } catch (IOException e) {
-            return "the source can't be asked for a base backup: " + e;
+            return "could not check whether the source accepts a base backup: " + e;
         }
     }
 
-    /// Data that is replaced may hold transactions that nobody else has.
-    private static @Nullable String saveWhatIsLost(PostgresInstance site, Upstream source)
+    /// The data to be replaced may contain transactions that no other member has.
+    private static @Nullable String saveWhatIsLost(PostgresInstance instance, Upstream source)
             throws InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, site.settings);
-        if (address == null || !site.data.hasData() || site.intents.kind() != Intent.Kind.NONE) {
+        ServerAddress address = RecoverySettings.address(source, instance.settings);
+        if (address == null
+                || !instance.data.hasData()
+                || instance.intents.kind() != Intent.Kind.NONE) {
             return null;
         }
         try {
-            LostTransactionReport.Report _ = LostTransactionReport.save(site, address, false);
+            LostTransactionReport.Report _ = LostTransactionReport.save(instance, address, false);
             return null;
         } catch (IOException e) {
-            return "not replacing the data: postgresql.keep_diverged_wal is set, and the WAL can't be kept: "
+            return "not replacing the data: postgresql.keep_diverged_wal is set, but "
+                    + "the WAL could not be saved: "
                     + e.getMessage();
         }
     }
 
     private static List<ReplicaMethod> methods(
-            PostgresInstance site, Upstream source, boolean baseBackupOnly) {
+            PostgresInstance instance, Upstream source, boolean baseBackupOnly) {
         ReplicaMethod basebackup =
                 Objects.requireNonNullElse(
-                        site.settings.namedMethods.get(ReplicaMethod.BASEBACKUP),
+                        instance.settings.namedMethods.get(ReplicaMethod.BASEBACKUP),
                         new ReplicaMethod.BaseBackupMethod(ProgramOptions.NONE));
         if (baseBackupOnly) {
             return List.of(basebackup);
@@ -167,25 +181,25 @@ public final class Cloning {
             return remote.createReplicaMethods().stream()
                     .map(name ->
                             Objects.requireNonNullElse(
-                                    site.settings.namedMethods.get(name), basebackup))
+                                    instance.settings.namedMethods.get(name), basebackup))
                     .toList();
         }
-        return site.settings.replicaMethods;
+        return instance.settings.replicaMethods;
     }
 
     private TaskResult byMethods(
-            PostgresInstance site,
+            PostgresInstance instance,
             Upstream source,
             List<ReplicaMethod> methods,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, site.settings);
+        ServerAddress address = RecoverySettings.address(source, instance.settings);
         List<String> problems = new ArrayList<>();
-        DataReplacement replacement = DataReplacement.of(site, Intent.Kind.CLONE);
+        DataReplacement replacement = DataReplacement.of(instance, Intent.Kind.CLONE);
         for (ReplicaMethod method : methods) {
-            String problem = by(site, address, method, replacement, progress);
+            String problem = by(instance, address, method, replacement, progress);
             if (problem == null) {
-                finish(site, replacement);
+                finish(instance, replacement);
                 return TaskResult.success();
             }
             LOG.log(System.Logger.Level.WARNING, problem);
@@ -195,7 +209,7 @@ public final class Cloning {
     }
 
     private @Nullable String by(
-            PostgresInstance site,
+            PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod method,
             DataReplacement replacement,
@@ -205,28 +219,28 @@ public final class Cloning {
             case ReplicaMethod.BaseBackupMethod(var options) ->
                     address == null
                             ? NO_SOURCE
-                            : baseBackup.run(site, address, options, replacement, progress);
+                            : baseBackup.run(instance, address, options, replacement, progress);
             case ReplicaMethod.CustomMethod custom ->
-                    custom(site, address, custom, replacement, progress);
+                    custom(instance, address, custom, replacement, progress);
         };
     }
 
-    private void finish(PostgresInstance site, DataReplacement replacement)
+    private void finish(PostgresInstance instance, DataReplacement replacement)
             throws IOException, InterruptedException {
         replacement.restoreWalLink();
-        site.data.closeToOthers();
-        site.files.restoreBackups();
-        Files.deleteIfExists(site.data.file("promote"));
-        Files.deleteIfExists(site.data.file("postmaster.pid"));
-        site.files.markStandby(site.version());
-        site.intents.delete();
+        instance.data.closeToOthers();
+        instance.files.restoreBackups();
+        Files.deleteIfExists(instance.data.file("promote"));
+        Files.deleteIfExists(instance.data.file("postmaster.pid"));
+        instance.files.markStandby(instance.version());
+        instance.intents.delete();
         memory.created = replacement.intent();
         memory.lastFailure = null;
         memory.wasPrimary = false;
     }
 
     private static @Nullable String custom(
-            PostgresInstance site,
+            PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
             DataReplacement replacement,
@@ -237,58 +251,69 @@ public final class Cloning {
         }
         if (method.keepData()) {
             replacement.startInPlace();
-            return runs(site, address, method, progress);
+            return runs(instance, address, method, progress);
         }
         List<Path> tablespaces =
                 address == null
                         ? List.of()
-                        : BackupLayout.of(site, address, ProgramOptions.NONE, replacement.intent())
+                        : BackupLayout.of(
+                                        instance,
+                                        address,
+                                        ProgramOptions.NONE,
+                                        replacement.intent())
                                 .tablespaces();
-        replacement.start(List.of(), tablespaces, "a replica is made by " + method.name());
+        replacement.start(List.of(), tablespaces, "creating a replica with " + method.name());
         try {
-            String problem = runs(site, address, method, progress);
+            String problem = runs(instance, address, method, progress);
             if (problem != null) {
                 replacement.abandon(method.name() + " did not finish");
             }
             return problem;
         } catch (InterruptedException e) {
-            replacement.abandon(method.name() + " was cancelled half-way");
+            replacement.abandon(method.name() + " was cancelled");
             throw e;
         }
     }
 
     private static @Nullable String runs(
-            PostgresInstance site,
+            PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        ServerAddress source = address == null ? site.settings.listen : address;
+        ServerAddress source = address == null ? instance.settings.listen : address;
         try (ToolLogin login =
-                ToolLogin.to(site, source, site.settings.replication, site.settings.database)) {
+                ToolLogin.to(
+                        instance,
+                        source,
+                        instance.settings.replication,
+                        instance.settings.database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
-            argv.addAll(arguments(site, method, address == null ? "" : login.conninfo()));
+            argv.addAll(arguments(instance, method, address == null ? "" : login.conninfo()));
             progress.detail(method.name());
             CommandResult result =
-                    site.runner.run(
+                    instance.runner.run(
                             Command.of(argv)
                                     .with(login.environment())
-                                    .tellingLines(progress::detail),
+                                    .onErrorLine(progress::detail),
                             CommandRunner.UNLIMITED);
             if (result.succeeded()) {
-                site.data.finished();
+                instance.data.finished();
             }
-            if (result.succeeded() && site.data.hasData()) {
+            if (result.succeeded() && instance.data.hasData()) {
                 return null;
             }
             return result.succeeded()
-                    ? "replica method " + method.name() + " left no cluster in " + site.data.root()
+                    ? "replica method "
+                            + method.name()
+                            + " did not create a database cluster in "
+                            + instance.data.root()
                     : result.problem("replica method " + method.name());
         }
     }
 
     private static List<String> arguments(
-            PostgresInstance site, ReplicaMethod.CustomMethod method, String conninfo) {
+            PostgresInstance instance, ReplicaMethod.CustomMethod method, String conninfo) {
         List<String> result = new ArrayList<>();
         method.options()
                 .forEach((name, value) -> {
@@ -302,9 +327,9 @@ public final class Cloning {
                     }
                 });
         if (!method.noParams()) {
-            result.add("--scope=" + site.settings.scope);
+            result.add("--scope=" + instance.settings.scope);
             result.add("--role=replica");
-            result.add("--datadir=" + site.data.root());
+            result.add("--datadir=" + instance.data.root());
             result.add("--connstring=" + conninfo);
         }
         return result;

@@ -15,79 +15,83 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to fill the data directory. Each step is recorded before it is taken.
+/// One attempt to populate the data directory. Each step is recorded before it runs.
 public final class DataReplacement {
 
-    private final PostgresInstance site;
+    private final PostgresInstance instance;
     private Intent intent;
 
-    private DataReplacement(PostgresInstance site, Intent intent) {
-        this.site = site;
+    private DataReplacement(PostgresInstance instance, Intent intent) {
+        this.instance = instance;
         this.intent = intent;
     }
 
-    /// Why the directory must be left alone unless an operator asks; null when it is empty or holds
-    /// only the leftovers of recorded work.
-    public static @Nullable String obstacle(PostgresInstance site) throws IOException {
-        if (site.data.isEmpty()) {
+    /// Returns why the directory must not be replaced without an operator's request; null if it is
+    /// empty or contains only the leftovers of a recorded operation.
+    public static @Nullable String obstacle(PostgresInstance instance) throws IOException {
+        if (instance.data.isEmpty()) {
             return null;
         }
-        String foreign = site.data.hasData() ? null : site.data.foreignContent();
-        if (foreign != null || site.intents.kind().fills()) {
+        String foreign = instance.data.hasData() ? null : instance.data.foreignContent();
+        if (foreign != null || instance.intents.kind().fills()) {
             return foreign;
         }
-        return site.data.hasData()
-                ? "data directory " + site.data.root() + " is not empty: nothing is made over it"
-                : site.data.incompleteness()
-                        + ". It is left as it is: repair it, correct postgresql.data_dir, or replace it with: tamadactl reinit "
-                        + site.settings.scope
+        return instance.data.hasData()
+                ? "data directory "
+                        + instance.data.root()
+                        + " is not empty and will not be overwritten"
+                : instance.data.incompleteness()
+                        + ". It was not changed: repair it, correct postgresql.data_dir, or "
+                        + "replace it with: tamadactl reinit "
+                        + instance.settings.scope
                         + " "
-                        + site.settings.name;
+                        + instance.settings.name;
     }
 
-    /// Plans the replacement of whatever is in the directory. Changes nothing yet.
-    public static DataReplacement of(PostgresInstance site, Intent.Kind kind)
+    /// Plans the replacement of the directory's content. Changes nothing yet.
+    public static DataReplacement of(PostgresInstance instance, Intent.Kind kind)
             throws IOException, InterruptedException {
-        Intent earlier = site.intents.read();
+        Intent earlier = instance.intents.read();
         if (earlier != null && earlier.kind().fills()) {
-            return new DataReplacement(site, earlier.as(kind));
+            return new DataReplacement(instance, earlier.as(kind));
         }
-        String version = site.version().majorText();
-        if (site.data.isEmpty()) {
+        String version = instance.version().majorText();
+        if (instance.data.isEmpty()) {
             return new DataReplacement(
-                    site, Intent.of(kind, version, earlier == null ? Map.of() : earlier.links()));
+                    instance,
+                    Intent.of(kind, version, earlier == null ? Map.of() : earlier.links()));
         }
-        Intent old = Intent.of(kind, version, site.data.links());
+        Intent old = Intent.of(kind, version, instance.data.links());
 
         return new DataReplacement(
-                site,
+                instance,
                 old.covering(old.walLinks(), old.tablespaceLinks())
-                        .covering(List.of(), site.data.legacyTablespaces()));
+                        .covering(List.of(), instance.data.legacyTablespaces()));
     }
 
     public Intent intent() {
         return intent;
     }
 
-    /// Empties the directory for a program that will also write to these directories. Those that
-    /// are empty then become part of the work.
+    /// Empties the data directory for a tool that will also write to the given directories. Those
+    /// that are empty are added to the intent.
     public void start(Collection<Path> wal, Collection<Path> tablespaces, String why)
             throws IOException {
         startInPlace();
-        DataRemoval.delete(site.data, intent, why);
+        DataRemoval.delete(instance.data, intent, why);
         intent =
                 intent.covering(
                         empty(Stream.concat(wal.stream(), intent.walLinks().stream())),
                         empty(
                                 Stream.concat(
                                         tablespaces.stream(), intent.tablespaceLinks().stream())));
-        site.intents.write(intent);
+        instance.intents.write(intent);
     }
 
     /// For a method that updates the existing files.
     void startInPlace() throws IOException {
-        site.intents.write(intent);
-        site.data.forgetLegacyTablespaces();
+        instance.intents.write(intent);
+        instance.data.forgetLegacyTablespaces();
     }
 
     private static List<Path> empty(Stream<Path> directories) throws IOException {
@@ -100,22 +104,23 @@ public final class DataReplacement {
         return empty;
     }
 
-    /// Deletes what a failed attempt has written. Data that somebody puts there later is not
-    /// covered.
+    /// Deletes what a failed attempt has written. The intent does not cover data placed there
+    /// later.
     public void abandon(String why) throws IOException {
-        DataRemoval.delete(site.data, intent, why);
+        DataRemoval.delete(instance.data, intent, why);
         intent = Intent.of(intent.kind(), intent.version(), intent.links());
         if (intent.links().isEmpty()) {
-            site.intents.delete();
+            instance.intents.delete();
         } else {
-            site.intents.write(intent.as(Intent.Kind.NONE));
+            instance.intents.write(intent.as(Intent.Kind.NONE));
         }
     }
 
-    /// Moves the WAL to the volume that the replaced data had it on, if the method has not.
+    /// Moves the WAL to the volume that the replaced data used, unless the method has already done
+    /// so.
     public void restoreWalLink() throws IOException {
         Path target = intent.walLink();
-        Path wal = site.data.walDirectory();
+        Path wal = instance.data.walDirectory();
         if (target == null
                 || Files.isSymbolicLink(wal)
                 || !DataDirectory.entries(target).isEmpty()) {
@@ -125,7 +130,7 @@ public final class DataReplacement {
             moveTree(wal, target);
         }
         Files.createSymbolicLink(wal, target);
-        AtomicFile.sync(site.data.root());
+        AtomicFile.sync(instance.data.root());
     }
 
     private static void moveTree(Path from, Path to) throws IOException {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Makes an empty cluster.
+/// Runs `initdb`.
 final class Initdb {
 
     private static final Set<String> FORBIDDEN =
@@ -25,33 +25,36 @@ final class Initdb {
 
     private Initdb() {}
 
-    /// Null when it worked, else why not.
-    static @Nullable String run(PostgresInstance site) throws IOException, InterruptedException {
-        List<String> forbidden = site.settings.bootstrap.initdb().forbidden(FORBIDDEN);
+    /// Returns null on success, otherwise the reason.
+    static @Nullable String run(PostgresInstance instance)
+            throws IOException, InterruptedException {
+        List<String> forbidden = instance.settings.bootstrap.initdb().forbidden(FORBIDDEN);
         if (!forbidden.isEmpty()) {
-            return "bootstrap.initdb: "
-                    + String.join(", ", forbidden)
-                    + " can't be given: the agent sets them itself";
+            return "bootstrap.initdb: options reserved for the agent are not allowed: "
+                    + String.join(", ", forbidden);
         }
-        String missing = site.binaries.missing("initdb");
+        String missing = instance.binaries.missing("initdb");
         if (missing != null) {
             return missing;
         }
-        Credentials superuser = site.settings.superuser;
+        Credentials superuser = instance.settings.superuser;
         List<String> argv =
                 new ArrayList<>(
-                        List.of(site.binaries.path("initdb"), "-D", site.data.root().toString()));
+                        List.of(
+                                instance.binaries.path("initdb"),
+                                "-D",
+                                instance.data.root().toString()));
         if (superuser.username() != null) {
             argv.add("--username=" + superuser.username());
         }
-        argv.addAll(site.settings.bootstrap.initdb().arguments(Set.of()));
+        argv.addAll(instance.settings.bootstrap.initdb().arguments(Set.of()));
         Path password = passwordFile(superuser);
         try {
             if (password != null) {
-                argv.addAll(authentication(site));
+                argv.addAll(authentication(instance));
                 argv.add("--pwfile=" + password);
             }
-            CommandResult result = site.runner.run(Command.of(argv), CommandRunner.UNLIMITED);
+            CommandResult result = instance.runner.run(Command.of(argv), CommandRunner.UNLIMITED);
             return result.succeeded() ? null : result.problem("initdb");
         } finally {
             if (password != null) {
@@ -60,18 +63,20 @@ final class Initdb {
         }
     }
 
-    /// Before 14 the superuser's password would be stored as MD5, and our own `pg_hba` refuse it.
-    private static List<String> authentication(PostgresInstance site) throws InterruptedException {
-        PgVersion version = site.binaries.version(site.runner);
+    /// Before PostgreSQL 14 the superuser's password would be stored as MD5, and a `pg_hba` that
+    /// requires SCRAM would reject it.
+    private static List<String> authentication(PostgresInstance instance)
+            throws InterruptedException {
+        PgVersion version = instance.binaries.version(instance.runner);
         boolean given =
-                site.settings.bootstrap.initdb().all().stream()
+                instance.settings.bootstrap.initdb().all().stream()
                         .map(ProgramOptions.Option::name)
                         .anyMatch(name -> name.startsWith("auth") || name.equals("A"));
         boolean storesMd5 = version.atLeast(100_000) && !version.atLeast(140_000);
         return storesMd5
                         && !given
-                        && site.settings.hba.base() != null
-                        && site.settings.requiresScram()
+                        && instance.settings.hba.base() != null
+                        && instance.settings.requiresScram()
                 ? List.of("--auth=scram-sha-256")
                 : List.of();
     }

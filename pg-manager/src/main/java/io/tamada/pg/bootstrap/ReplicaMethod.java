@@ -5,7 +5,7 @@ import io.tamada.pg.config.SettingsTree;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// One way to make a replica.
+/// A replica creation method.
 public sealed interface ReplicaMethod {
 
     String BASEBACKUP = "basebackup";
@@ -15,13 +15,13 @@ public sealed interface ReplicaMethod {
     /// @param options of the program
     record BaseBackupMethod(ProgramOptions options) implements ReplicaMethod {}
 
-    /// A command of the user's.
+    /// A custom command.
     ///
-    /// @param command as a shell splits it
-    /// @param options every key of its section, as arguments `--name=value`
-    /// @param noLeader it needs no running source; once spelt `no_master`
-    /// @param noParams it gets nothing but what the section says
-    /// @param keepData the data directory is left as it is, before and after
+    /// @param command the command line, split as a shell does
+    /// @param options every key of its section, passed as `--name=value`
+    /// @param noLeader whether it works without a running source; formerly `no_master`
+    /// @param noParams whether it gets only the options of its section
+    /// @param keepData whether the agent leaves the data directory untouched before and after it
     record CustomMethod(
             String name,
             String command,
@@ -31,7 +31,7 @@ public sealed interface ReplicaMethod {
             boolean keepData)
             implements ReplicaMethod {}
 
-    /// Reads the section of that name below `postgresql`.
+    /// Parses the subsection of `postgresql` with the given name.
     static ReplicaMethod of(String name, SettingsTree postgresql) {
         if (name.equals(BASEBACKUP)) {
             return new BaseBackupMethod(postgresql.options(BASEBACKUP));

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PasswordUtil;
 
-/// The database roles that replication and the agents need.
+/// Creates the database roles for replication and for the agents.
 final class Roles {
 
     private static final List<String> REWIND_FUNCTIONS =
@@ -21,7 +21,8 @@ final class Roles {
                     "pg_read_binary_file(text)",
                     "pg_read_binary_file(text, bigint, bigint, boolean)");
 
-    /// Nothing of what follows reaches the server's log or waits for a standby.
+    /// Keeps the following statements out of the server log and stops them from waiting for a
+    /// standby.
     private static final List<String> QUIETLY =
             List.of(
                     "SET synchronous_commit TO local",
@@ -88,7 +89,7 @@ final class Roles {
         }
     }
 
-    /// Sent as the server would store it: the password itself never crosses the line.
+    /// The password is hashed here, so it is never sent in clear text.
     private static String password(
             Connection connection, String user, @Nullable Secret password, boolean scram)
             throws SQLException {

@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whether another server may be compared with or rewound from: only a primary may.
+/// Checks that a source server is a primary. Only a primary may be used for a timeline comparison
+/// or a rewind.
 ///
-/// A comparison uses the replication connection alone, which every standby has. The rewind role
-/// logs in only where `pg_rewind` or a copy of logical slots needs it.
+/// A comparison uses only the replication connection, which every standby has. The rewind role logs
+/// in only for `pg_rewind` and to copy logical slots.
 public final class SourceCheck {
 
     private static final String ON_ONE_TIMELINE =
@@ -22,14 +23,15 @@ public final class SourceCheck {
 
     private SourceCheck() {}
 
-    public static Sql.Target replication(PostgresInstance site, ServerAddress address) {
-        return site.target(address, site.settings.replication, site.settings.database)
+    public static Sql.Target replication(PostgresInstance instance, ServerAddress address) {
+        return instance.target(address, instance.settings.replication, instance.settings.database)
                 .replicating(Sql.Replication.PHYSICAL);
     }
 
-    /// As the rewind role.
-    public static Sql.Target target(PostgresInstance site, ServerAddress address) {
-        Sql.Target target = site.target(address, site.rewindRole(), site.settings.database);
+    /// Returns the connection target for the rewind role.
+    public static Sql.Target target(PostgresInstance instance, ServerAddress address) {
+        Sql.Target target =
+                instance.target(address, instance.rewindRole(), instance.settings.database);
         boolean several = address.host().contains(",");
         return new Sql.Target(
                 target.address(),
@@ -42,44 +44,44 @@ public final class SourceCheck {
                 target.statementTimeout());
     }
 
-    /// Of several hosts the primary, since a standby may not have heard of the newest timeline; all
-    /// of them when none says that it is.
-    public static ServerAddress primaryOf(PostgresInstance site, ServerAddress address) {
+    /// Selects the primary among several hosts, because a standby may not know the newest timeline.
+    /// Returns all hosts if none is a primary.
+    public static ServerAddress primaryOf(PostgresInstance instance, ServerAddress address) {
         List<ServerAddress> each = address.each();
         if (each.size() > 1) {
             for (ServerAddress one : each) {
                 try {
-                    if (refusal(site, one) == null) {
+                    if (refusal(instance, one) == null) {
                         return one;
                     }
                 } catch (SQLException e) {
-                    // It can't be asked: maybe another one is.
+                    // Unreachable: try the next host.
                 }
             }
         }
         return address;
     }
 
-    /// Null when it is a primary, else why it can't be used.
-    public static @Nullable String refusal(PostgresInstance site, ServerAddress address)
+    /// Returns null if the server is a primary, otherwise why it cannot be used.
+    public static @Nullable String refusal(PostgresInstance instance, ServerAddress address)
             throws SQLException {
-        try (Connection connection = Sql.open(replication(site, address))) {
-            return refusal(site, address, connection);
+        try (Connection connection = Sql.open(replication(instance, address))) {
+            return refusal(instance, address, connection);
         }
     }
 
     public static @Nullable String refusal(
-            PostgresInstance site, ServerAddress address, Connection replication)
+            PostgresInstance instance, ServerAddress address, Connection replication)
             throws SQLException {
-        return isInRecovery(site, address, replication)
+        return isInRecovery(instance, address, replication)
                 ? "the source " + address.urlForm() + " is in recovery"
                 : null;
     }
 
-    /// A replication connection takes `SHOW` since PostgreSQL 10. Where that leaves doubt the
-    /// rewind role asks, if it may log in.
+    /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,
+    /// queries as the rewind role, provided that it may log in.
     private static boolean isInRecovery(
-            PostgresInstance site, ServerAddress address, Connection replication)
+            PostgresInstance instance, ServerAddress address, Connection replication)
             throws SQLException {
         int major = replication.getMetaData().getDatabaseMajorVersion();
         if (major >= 14) {
@@ -89,7 +91,7 @@ public final class SourceCheck {
                 && "off".equals(Sql.one(replication, "SHOW default_transaction_read_only"))) {
             return "on".equals(Sql.one(replication, "SHOW transaction_read_only"));
         }
-        try (Connection connection = Sql.open(target(site, address))) {
+        try (Connection connection = Sql.open(target(instance, address))) {
             return "t".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
             if (Sql.isLoginRefused(e)) {
@@ -99,11 +101,13 @@ public final class SourceCheck {
         }
     }
 
-    /// Null when its control file knows of its timeline, without which a rewind would copy from a
-    /// wrong place; a checkpoint is made if we may.
-    public static @Nullable String notCheckpointed(PostgresInstance site, ServerAddress address)
+    /// Checks that the source's control file has the current timeline; otherwise `pg_rewind` would
+    /// use the wrong divergence point. Runs a checkpoint if the role is allowed to.
+    ///
+    /// @return null if the source is ready, otherwise the reason
+    public static @Nullable String notCheckpointed(PostgresInstance instance, ServerAddress address)
             throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(target(site, address))) {
+        try (Connection connection = Sql.open(target(instance, address))) {
             if (!"f".equals(Sql.one(connection, "SELECT pg_is_in_recovery()"))) {
                 return "the source " + address.urlForm() + " is in recovery";
             }
@@ -117,10 +121,13 @@ public final class SourceCheck {
                                             connection,
                                             "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
             if (superuser
-                    && Checkpoint.run(target(site, address), Duration.ofMinutes(30), () -> false)) {
+                    && Checkpoint.run(
+                            target(instance, address), Duration.ofMinutes(30), () -> false)) {
                 return null;
             }
         }
-        return "the source " + address.urlForm() + " has made no checkpoint since its promotion";
+        return "the source "
+                + address.urlForm()
+                + " has not completed a checkpoint since its promotion";
     }
 }

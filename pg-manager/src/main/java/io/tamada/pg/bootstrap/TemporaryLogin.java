@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
-/// Lets the agent into a restored cluster whose passwords are not the configured ones yet.
+/// Logs in to a restored cluster that does not have the configured passwords yet.
 ///
-/// A `trust` line for the superuser from this machine is at the top of `pg_hba.conf` only until one
+/// A `trust` line for local superuser connections stays at the top of `pg_hba.conf` only until one
 /// connection is open.
 public final class TemporaryLogin {
 
@@ -27,21 +27,22 @@ public final class TemporaryLogin {
 
     private TemporaryLogin() {}
 
-    /// Opens the connection in the usual way if the server allows that.
-    public static Connection open(PostgresInstance site, Sql.Target target) throws SQLException {
+    /// Opens a connection, without the `trust` line if the server allows that.
+    public static Connection open(PostgresInstance instance, Sql.Target target)
+            throws SQLException {
         try {
             return Sql.open(target);
         } catch (SQLException e) {
-            if (!Sql.isLoginRefused(e) || site.settings.bootstrap.custom() == null) {
+            if (!Sql.isLoginRefused(e) || instance.settings.bootstrap.custom() == null) {
                 throw e;
             }
             FILE.lock();
             try {
-                return openTrusted(site, target);
+                return openTrusted(instance, target);
             } catch (IOException failure) {
                 throw new SQLException(
                         Sql.problem(e)
-                                + ", and pg_hba.conf can't be changed to set the passwords: "
+                                + "; could not edit pg_hba.conf to set the passwords: "
                                 + failure,
                         e.getSQLState(),
                         failure);
@@ -54,14 +55,14 @@ public final class TemporaryLogin {
         }
     }
 
-    private static Connection openTrusted(PostgresInstance site, Sql.Target target)
+    private static Connection openTrusted(PostgresInstance instance, Sql.Target target)
             throws IOException, SQLException, InterruptedException {
         String user = Sql.identifier(target.role().usernameOrSystemUser());
         String line =
                 target.address().host().startsWith("/")
                         ? "local all " + user
                         : "host all " + user + " samehost";
-        Path file = file(site);
+        Path file = file(instance);
         write(
                 file,
                 new String(
@@ -69,7 +70,7 @@ public final class TemporaryLogin {
                                 StandardCharsets.ISO_8859_1)
                         + read(file));
         try {
-            site.postmaster.signal(Signal.HUP);
+            instance.postmaster.signal(Signal.HUP);
             long end = System.nanoTime() + RELOAD_WAIT.toNanos();
             while (true) {
                 Thread.sleep(POLL);
@@ -84,17 +85,17 @@ public final class TemporaryLogin {
         } finally {
             // An interrupt would close the file before it is written.
             boolean interrupted = Thread.interrupted();
-            remove(site);
-            site.postmaster.signal(Signal.HUP);
+            remove(instance);
+            instance.postmaster.signal(Signal.HUP);
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    /// Removes the line, also one that a killed agent has left.
-    public static void remove(PostgresInstance site) throws IOException {
-        Path file = file(site);
+    /// Removes the `trust` line, including one left by a killed agent.
+    public static void remove(PostgresInstance instance) throws IOException {
+        Path file = file(instance);
         String text = Files.isReadable(file) ? read(file) : "";
         if (text.contains(MARK)) {
             write(
@@ -105,12 +106,12 @@ public final class TemporaryLogin {
         }
     }
 
-    private static Path file(PostgresInstance site) {
-        String configured = site.files.written("hba_file");
-        return configured == null ? site.files.hba() : Path.of(configured);
+    private static Path file(PostgresInstance instance) {
+        String configured = instance.files.written("hba_file");
+        return configured == null ? instance.files.hba() : Path.of(configured);
     }
 
-    /// This encoding keeps every byte.
+    /// This encoding preserves every byte.
     private static String read(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// `postgresql.auto.conf`. What `ALTER SYSTEM` or a tool writes there overrides the agent's file,
-/// so the parameters that the agent owns are removed from it.
+/// Edits `postgresql.auto.conf`. Settings written there by `ALTER SYSTEM` or a tool override the
+/// agent's file, so the parameters that the agent manages are removed from it.
 public final class AutoConf {
 
     private static final System.Logger LOG = System.getLogger(AutoConf.class.getName());
@@ -28,7 +28,7 @@ public final class AutoConf {
         this.data = data;
     }
 
-    /// False also when the file can't be read.
+    /// Returns false if the file cannot be read.
     public boolean setsAny(Set<String> names) {
         try {
             return lines().stream().map(AutoConf::name).anyMatch(names::contains);
@@ -55,13 +55,14 @@ public final class AutoConf {
                 AtomicFile.permissionsIn(data.root()));
         LOG.log(
                 System.Logger.Level.WARNING,
-                "Removed {0} from {1}: the agent manages this, so change it in the configuration of the cluster",
+                "Removed {0} from {1}: this setting is managed by the agent; change"
+                        + " it in the cluster configuration",
                 String.join(", ", removed),
                 file());
         return true;
     }
 
-    /// This encoding keeps every byte of the other lines.
+    /// This encoding preserves every byte of the other lines.
     private List<String> lines() throws IOException {
         return Files.exists(file())
                 ? Files.readAllLines(file(), StandardCharsets.ISO_8859_1)

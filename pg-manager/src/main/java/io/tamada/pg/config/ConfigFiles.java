@@ -18,15 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration files that we write: whole, at once, and not when nothing changed.
+/// Writes the configuration files atomically, and only when their content changes.
 public final class ConfigFiles {
 
     public static final String HEADER =
             "# Written by Tamada. Changes made here are lost: edit the configuration of the cluster.";
 
-    /// A standby that has lost its primary looks again after this time: with PostgreSQL's own 5 s a
-    /// primary that restarts within a second goes without a second copy of its writes for five. It
-    /// stands before what is included, where an administrator may say otherwise.
+    /// How long a standby waits before it reconnects to its primary. With PostgreSQL's default of 5
+    /// s, a primary that restarts within a second has no replica for five. The setting precedes the
+    /// `include` line, so that an administrator can override it.
     private static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
 
     private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
@@ -43,7 +43,7 @@ public final class ConfigFiles {
         return settings.configDir.resolve(settings.configBaseName + ".conf");
     }
 
-    /// Whether an agent has been here.
+    /// Whether an agent has managed these files before.
     public boolean areManaged() {
         return Files.exists(baseConf()) || Files.exists(data.file(ServerSettings.DYNAMIC_COPY));
     }
@@ -62,8 +62,8 @@ public final class ConfigFiles {
 
     /// Writes `postgresql.conf`.
     ///
-    /// @param recovery what is appended for a server in recovery since PostgreSQL 12; null for none
-    /// @return true when the file changed
+    /// @param recovery the recovery settings to append on PostgreSQL 12 and later; null for none
+    /// @return true if the file changed
     public boolean writeConf(
             Parameters parameters, @Nullable RecoverySettings recovery, PgVersion version)
             throws IOException {
@@ -95,7 +95,7 @@ public final class ConfigFiles {
         text.append(name).append(" = ").append(quoted(value)).append('\n');
     }
 
-    /// A value of several lines, as YAML's blocks are, has to stand in one.
+    /// Quotes a value. A multi-line value, such as a YAML block, is escaped to fit on one line.
     public static String quoted(String value) {
         return "'"
                 + value.replace("\\", "\\\\")
@@ -116,7 +116,7 @@ public final class ConfigFiles {
                                 }));
     }
 
-    /// A value as we last wrote it; null when it isn't there.
+    /// Returns a value from a file written by Tamada; null if it is not set.
     public @Nullable String written(String name) {
         try {
             List<String> lines = Files.readAllLines(conf());
@@ -126,8 +126,8 @@ public final class ConfigFiles {
         }
     }
 
-    /// The same from a file that perhaps another agent wrote.
-    @Nullable String writtenByAnybody(String name) {
+    /// Returns a value from the file, even if another agent such as Patroni wrote it.
+    @Nullable String writtenByAnyAgent(String name) {
         try {
             return value(Files.readAllLines(conf()), name);
         } catch (IOException e) {
@@ -135,8 +135,8 @@ public final class ConfigFiles {
         }
     }
 
-    /// A recovery setting of the running standby before PostgreSQL 12: its file is read at the
-    /// start alone, and written for one. Empty when it isn't there.
+    /// Returns a recovery setting of a running standby before PostgreSQL 12; empty if it is not
+    /// set. `recovery.conf` is written and read only at startup, so it shows the effective values.
     public String recoverySetting(String name) {
         try {
             return Objects.requireNonNullElse(
@@ -155,7 +155,7 @@ public final class ConfigFiles {
                 .orElse(null);
     }
 
-    /// The file that was there before us is included by ours from now on.
+    /// Keeps the original configuration file as the base file, which the generated file includes.
     private void keepBase() throws IOException {
         Files.createDirectories(settings.configDir);
         if (settings.customConf != null || Files.exists(baseConf())) {
@@ -170,15 +170,15 @@ public final class ConfigFiles {
         }
     }
 
-    /// Writes `pg_hba.conf` if it is ours to write.
+    /// Writes `pg_hba.conf` if the agent manages it.
     ///
-    /// @return true when the file changed
+    /// @return true if the file changed
     public boolean writeHba(@Nullable List<String> lines, Parameters parameters)
             throws IOException {
         return writeList(hba(), "hba_file", lines, parameters);
     }
 
-    /// Writes `pg_ident.conf` if it is ours to write.
+    /// Writes `pg_ident.conf` if the agent manages it.
     boolean writeIdent(@Nullable List<String> lines, Parameters parameters) throws IOException {
         boolean changed = writeList(ident(), "ident_file", lines, parameters);
         if (!Files.exists(ident())) {
@@ -199,7 +199,7 @@ public final class ConfigFiles {
                 file, HEADER + "\n" + String.join("\n", lines) + "\n", permissions(file));
     }
 
-    /// Appends lines to the file that `initdb` made.
+    /// Appends lines to the file that `initdb` created.
     public void appendHba(List<String> lines) throws IOException {
         if (lines.isEmpty()) {
             return;
@@ -212,8 +212,8 @@ public final class ConfigFiles {
                 hba(), before + "\n" + String.join("\n", lines) + "\n", permissions(hba()));
     }
 
-    /// Marks the data to start as a standby, or not, and puts recovery settings where the version
-    /// wants them.
+    /// Creates or removes the signal files (PostgreSQL 12 and later) or `recovery.conf` (earlier
+    /// versions).
     public void writeRecoveryMarks(
             @Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
@@ -235,7 +235,7 @@ public final class ConfigFiles {
         }
     }
 
-    /// Whoever starts the server next, by whatever means: it is no primary.
+    /// Ensures that the next start, by any tool, is as a standby.
     public void markStandby(PgVersion version) throws IOException {
         boolean signal = version.atLeast(120_000);
         if (!data.hasStandbySignal()) {
@@ -256,7 +256,7 @@ public final class ConfigFiles {
         }
     }
 
-    /// Keeps copies of the files in the data directory, so that a clone of it finds them.
+    /// Saves copies of the files in the data directory, so that a clone includes them.
     public void saveBackups() throws IOException {
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (Files.isRegularFile(e.getKey())) {
@@ -265,7 +265,7 @@ public final class ConfigFiles {
         }
     }
 
-    /// Brings back what a clone has left out.
+    /// Restores the files that a clone did not copy.
     public void restoreBackups() throws IOException {
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (!Files.exists(e.getKey()) && Files.isRegularFile(e.getValue())) {

@@ -29,7 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the server's configuration and makes the running one take it.
+/// Writes the server configuration and applies it to the running server.
 public final class Configuration {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
@@ -43,7 +43,7 @@ public final class Configuration {
     private final ReentrantLock files = new ReentrantLock();
     private volatile List<String> problems = List.of();
 
-    /// Why the running server would not start again; null when nothing is known to be in the way.
+    /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
 
     private volatile String lastFailure = "";
@@ -59,48 +59,49 @@ public final class Configuration {
     ///
     /// @param recovery null for a primary
     public Parameters writeForStart(
-            PostgresInstance site,
+            PostgresInstance instance,
             MemberRole role,
             @Nullable RecoverySettings recovery,
             boolean standby)
             throws IOException, InterruptedException {
         files.lock();
         try {
-            PgVersion version = site.version();
-            // Whatever recovers needs no less than the server had that wrote the log.
-            Parameters parameters = parameters(site, role, recovery != null);
+            PgVersion version = instance.version();
+            // In recovery, limits must be at least those of the server that wrote the WAL.
+            Parameters parameters = parameters(instance, role, recovery != null);
             if (recovery != null && !standby && recovery.endsByItself()) {
                 parameters = parameters.withoutHotStandby();
             }
-            site.files.writeRecoveryMarks(recovery, standby, version);
-            removeSyncOverride(site);
-            writeAll(site, role, parameters, recovery);
-            isToStartWith(parameters);
+            instance.files.writeRecoveryMarks(recovery, standby, version);
+            removeSyncOverride(instance);
+            writeAll(instance, role, parameters, recovery);
+            recordStart(parameters);
             return parameters;
         } finally {
             files.unlock();
         }
     }
 
-    /// Writes parameters alone: recovery stays as a bootstrap script has left it.
-    public Parameters writeAsLeft(PostgresInstance site) throws IOException, InterruptedException {
+    /// Writes only the parameters. Keeps the recovery settings left by a bootstrap script.
+    public Parameters writeAsLeft(PostgresInstance instance)
+            throws IOException, InterruptedException {
         files.lock();
         try {
-            Parameters parameters = parameters(site, MemberRole.REPLICA, true);
+            Parameters parameters = parameters(instance, MemberRole.REPLICA, true);
             if (memory.bootstrapping) {
-                // The log may ask for more than its server had when the backup was made.
+                // The WAL may require higher limits than the server had at the time of the backup.
                 parameters = parameters.withoutHotStandby();
             }
-            writeAll(site, MemberRole.REPLICA, parameters, presentRecovery(site));
-            isToStartWith(parameters);
+            writeAll(instance, MemberRole.REPLICA, parameters, presentRecovery(instance));
+            recordStart(parameters);
             return parameters;
         } finally {
             files.unlock();
         }
     }
 
-    /// What was known of the server before counts no longer.
-    private void isToStartWith(Parameters parameters) {
+    /// Resets the state that was recorded for the previous server process.
+    private void recordStart(Parameters parameters) {
         memory.filesToRead = false;
         memory.pendingRestart = parameters.raised();
         memory.checkpointer.startsWith(
@@ -109,56 +110,57 @@ public final class Configuration {
     }
 
     private void writeAll(
-            PostgresInstance site,
+            PostgresInstance instance,
             MemberRole role,
             Parameters parameters,
             @Nullable RecoverySettings recovery)
             throws IOException, InterruptedException {
         if (recovery != null && !recovery.passfile().isEmpty()) {
-            Pgpass.write(site.settings.pgpass, recovery.passfile());
+            Pgpass.write(instance.settings.pgpass, recovery.passfile());
         }
         if (recovery != null) {
-            removeSyncOverride(site);
+            removeSyncOverride(instance);
         }
-        isToBeRead(site.files.writeConf(parameters, recovery, site.version()));
+        markForReload(instance.files.writeConf(parameters, recovery, instance.version()));
         memory.primaryConninfo =
                 recovery == null ? null : recovery.parameters().get("primary_conninfo");
-        isToBeRead(site.files.writeHba(site.settings.hba.replacing(role), parameters));
-        isToBeRead(site.files.writeIdent(site.settings.ident.replacing(role), parameters));
+        markForReload(instance.files.writeHba(instance.settings.hba.replacing(role), parameters));
+        markForReload(
+                instance.files.writeIdent(instance.settings.ident.replacing(role), parameters));
     }
 
-    /// Once an override is in force on a primary, this waits for the policy's order. The policy has
-    /// to see it first, because the standbys in `/sync` may lack what was committed under it.
-    private void removeSyncOverride(PostgresInstance site) throws IOException {
+    /// An override that is in effect on a primary is removed only on the policy's order. The policy
+    /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
+    private void removeSyncOverride(PostgresInstance instance) throws IOException {
         if (memory.cluster.replication().isSynchronous()) {
-            isToBeRead(site.autoConf.remove(SyncSetting.NAME));
+            markForReload(instance.autoConf.remove(SyncSetting.NAME));
         }
     }
 
-    /// Remembered until the server was told: what comes in between must not make it forgotten.
-    private void isToBeRead(boolean changed) {
+    /// Records that a reload is needed. The flag stays set until the server has been signalled.
+    private void markForReload(boolean changed) {
         if (changed) {
             memory.filesToRead = true;
         }
     }
 
-    private Parameters parameters(PostgresInstance site, MemberRole role, boolean standby)
+    private Parameters parameters(PostgresInstance instance, MemberRole role, boolean standby)
             throws InterruptedException {
-        String names = SyncSetting.wanted(site, memory, standby);
-        ControlFile.Read control = standby ? site.control.readAll(CONTROL_WAIT) : null;
+        String names = SyncSetting.wanted(instance, memory, standby);
+        ControlFile.Read control = standby ? instance.control.readAll(CONTROL_WAIT) : null;
         Parameters parameters =
-                site.trial.of(
+                instance.trial.of(
                         Parameters.of(
-                                site.settings,
+                                instance.settings,
                                 new Parameters.Circumstances(
-                                        site.version(),
+                                        instance.version(),
                                         role,
                                         names,
                                         memory.feedbackNeeded,
                                         control == null ? null : control.values())));
         List<String> found = new ArrayList<>(parameters.problems());
         if (standby) {
-            found.addAll(RecoverySettings.problems(site.settings, memory.cluster));
+            found.addAll(RecoverySettings.problems(instance.settings, memory.cluster));
         }
         if (!found.equals(problems)) {
             problems = List.copyOf(found);
@@ -167,36 +169,35 @@ public final class Configuration {
         return parameters;
     }
 
-    /// What the server can't run with as it is written, each a sentence that says what to do.
+    /// Returns the configuration problems, each with its remedy.
     public List<String> problems() {
         return Stream.concat(Stream.ofNullable(obstacle), problems.stream()).toList();
     }
 
-    /// Why the running server would be down after a restart; null when nothing is known to keep it
-    /// from starting.
-    public @Nullable String restartObstacle(PostgresInstance site) throws InterruptedException {
-        if (lookAhead(site) != null) {
-            // The files may still be those of settings that have been put right.
-            catchUp(site);
+    /// Returns why the running server would fail to restart; null if no problem is known.
+    public @Nullable String restartObstacle(PostgresInstance instance) throws InterruptedException {
+        if (checkRestart(instance) != null) {
+            // The files may still contain settings that have since been corrected.
+            catchUp(instance);
         }
         return obstacle;
     }
 
-    /// What was in the way of another start may be gone.
-    public void lookAgain(PostgresInstance site) throws InterruptedException {
+    /// Checks whether a known restart problem has been fixed.
+    public void recheckRestart(PostgresInstance instance) throws InterruptedException {
         if (obstacle != null) {
-            lookAhead(site);
+            checkRestart(instance);
         }
     }
 
-    /// Looks whether the running server would start again, and tells when it would not.
-    private @Nullable String lookAhead(PostgresInstance site) throws InterruptedException {
-        String found = site.obstacle();
+    /// Checks whether the running server would restart, and logs the reason if not.
+    private @Nullable String checkRestart(PostgresInstance instance) throws InterruptedException {
+        String found = instance.obstacle();
         if (found == null) {
-            found = site.unwritable();
+            found = instance.unwritable();
         }
         if (found == null) {
-            found = PreloadedLibraries.missing(site);
+            found = PreloadedLibraries.missing(instance);
         }
         if (found != null && !found.equals(obstacle)) {
             LOG.log(System.Logger.Level.WARNING, found);
@@ -205,48 +206,48 @@ public final class Configuration {
         return found;
     }
 
-    public OrderResult configure(PostgresInstance site, ClusterSettings cluster, Deadline by)
+    public OrderResult configure(PostgresInstance instance, ClusterSettings cluster, Deadline by)
             throws InterruptedException {
         if (!memory.configured && cluster.replication() instanceof ReplicationMode.Asynchronous) {
             memory.synchronousNames = null;
         }
         memory.configured = true;
         memory.cluster = cluster;
-        if (!canTakeConfiguration(site)) {
-            // A start writes everything by itself; one that is under way has written already.
+        if (!canTakeConfiguration(instance)) {
+            // A start writes all files itself, but a start in progress has already done so.
             memory.rewriteWhenReady = true;
             return OrderResult.DONE;
         }
         try {
-            // The server runs as a member: whatever was recorded about its data is over.
-            site.intents.delete();
+            // The server is running as a member, so any recorded operation on its data is complete.
+            instance.intents.delete();
         } catch (IOException e) {
-            return new OrderResult.Failed("the record of finished work can't be deleted: " + e);
+            return new OrderResult.Failed(
+                    "could not delete the intent file of a completed operation: " + e);
         }
-        OrderResult result = rewriteRunning(site, by, true);
+        OrderResult result = rewriteRunning(instance, by, true);
         if (result instanceof OrderResult.Failed) {
             memory.rewriteWhenReady = true;
         }
         return result;
     }
 
-    private boolean canTakeConfiguration(PostgresInstance site) {
-        return isReady(site) && !memory.bootstrapping;
+    private boolean canTakeConfiguration(PostgresInstance instance) {
+        return isReady(instance) && !memory.bootstrapping;
     }
 
-    private static boolean isReady(PostgresInstance site) {
-        Postmaster.Running running = site.postmaster.find();
-        return running != null && site.status(running.file()).equals("ready");
+    private static boolean isReady(PostgresInstance instance) {
+        Postmaster.Running running = instance.postmaster.find();
+        return running != null && instance.status(running.file()).equals("ready");
     }
 
-    /// Brings a server that has just become ready, or another role, in line with what was ordered
-    /// meanwhile.
-    public void catchUp(PostgresInstance site) throws InterruptedException {
-        if (!canTakeConfiguration(site)) {
+    /// Applies pending configuration to a server that has just become ready or changed its role.
+    public void catchUp(PostgresInstance instance) throws InterruptedException {
+        if (!canTakeConfiguration(instance)) {
             return;
         }
         memory.rewriteWhenReady = false;
-        OrderResult result = rewriteRunning(site, Deadline.after(time, RELOAD_WAIT), false);
+        OrderResult result = rewriteRunning(instance, Deadline.after(time, RELOAD_WAIT), false);
         String problem = result instanceof OrderResult.Failed(String why) ? why : "";
         if (!problem.isEmpty()) {
             memory.rewriteWhenReady = true;
@@ -257,61 +258,62 @@ public final class Configuration {
         lastFailure = problem;
     }
 
-    /// A standby with logical slots must tell its source what its queries still need.
-    public void needFeedback(PostgresInstance site, boolean needed) throws InterruptedException {
+    /// A standby with logical slots needs `hot_standby_feedback`.
+    public void needFeedback(PostgresInstance instance, boolean needed)
+            throws InterruptedException {
         if (memory.feedbackNeeded != needed) {
             memory.feedbackNeeded = needed;
-            catchUp(site);
+            catchUp(instance);
         }
     }
 
-    /// Rewrites the files of a running server in its role; reloads when something changed or
-    /// somebody asked for it.
-    private OrderResult rewriteRunning(PostgresInstance site, Deadline by, boolean tellCallback)
+    /// Rewrites the files of a running server for its role. Reloads if they changed or a reload was
+    /// requested.
+    private OrderResult rewriteRunning(
+            PostgresInstance instance, Deadline by, boolean notifyCallback)
             throws InterruptedException {
         files.lockInterruptibly();
         try {
-            boolean standby = site.data.hasRecoverySignal();
+            boolean standby = instance.data.hasRecoverySignal();
             MemberRole role = role(standby);
-            Parameters parameters = parameters(site, role, standby);
-            RecoverySettings recovery = standby ? presentRecovery(site) : null;
-            writeAll(site, role, parameters, recovery);
-            removeHarmlessOverride(site, parameters);
+            Parameters parameters = parameters(instance, role, standby);
+            RecoverySettings recovery = standby ? presentRecovery(instance) : null;
+            writeAll(instance, role, parameters, recovery);
+            removeHarmlessOverride(instance, parameters);
             if (memory.filesToRead) {
-                reload(site, by);
-                if (tellCallback) {
-                    callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
+                reload(instance, by);
+                if (notifyCallback) {
+                    callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
             memory.pendingRestart =
                     merged(
                             parameters.raised(),
                             merged(
-                                    pendingRecovery(site, recovery),
-                                    site.sql.call(connection ->
+                                    pendingRecovery(instance, recovery),
+                                    instance.sql.call(connection ->
                                             RunningParameters.pending(connection, parameters))));
-            lookAhead(site);
+            checkRestart(instance);
             return OrderResult.DONE;
         } catch (IOException e) {
-            return new OrderResult.Failed("the configuration can't be written: " + e);
+            return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
-            return new OrderResult.Failed(
-                    "the server doesn't take its configuration: " + Sql.problem(e));
+            return new OrderResult.Failed("could not reload the configuration: " + Sql.problem(e));
         } finally {
             files.unlock();
         }
     }
 
-    /// An override that is not in force has done no harm yet, and the next reload would bring it.
-    private void removeHarmlessOverride(PostgresInstance site, Parameters parameters)
+    /// Removes an override that is not in effect yet, before the next reload activates it.
+    private void removeHarmlessOverride(PostgresInstance instance, Parameters parameters)
             throws IOException {
         try {
-            if (SyncSetting.inForce(site)
+            if (SyncSetting.inForce(instance)
                     .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
-                removeSyncOverride(site);
+                removeSyncOverride(instance);
             }
         } catch (SQLException e) {
-            // It stays, so that the policy sees it once the server can be asked.
+            // Keep the override, so that the policy sees it once the server responds.
         }
     }
 
@@ -324,21 +326,21 @@ public final class Configuration {
         return fits ? role : standby ? MemberRole.REPLICA : MemberRole.PRIMARY;
     }
 
-    /// How a standby gets its WAL older versions read at the start alone.
+    /// Returns the changed recovery settings that older versions read only at startup.
     private PendingRestart pendingRecovery(
-            PostgresInstance site, @Nullable RecoverySettings recovery) throws SQLException {
-        PgVersion version = site.data.version();
+            PostgresInstance instance, @Nullable RecoverySettings recovery) throws SQLException {
+        PgVersion version = instance.data.version();
         if (recovery == null || memory.upstream == null || version.atLeast(140_000)) {
             return PendingRestart.NONE;
         }
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
-        String present = inForce(site, "restore_command");
+        String present = inForce(instance, "restore_command");
         if (!wanted.equals(present)) {
             changes.put("restore_command", new PendingRestart.Change(present, wanted));
         }
-        if (!version.atLeast(130_000) && !follows(site, recovery)) {
-            // What is in it may be secret.
+        if (!version.atLeast(130_000) && !follows(instance, recovery)) {
+            // The value may contain a password.
             changes.put("primary_conninfo", new PendingRestart.Change("?", "?"));
         }
         return new PendingRestart(changes);
@@ -350,18 +352,25 @@ public final class Configuration {
         return new PendingRestart(all);
     }
 
-    /// By what is known of the upstream; a server that an earlier agent started keeps what its file
-    /// says.
-    private RecoverySettings presentRecovery(PostgresInstance site) throws InterruptedException {
+    /// Derives the recovery settings from the known upstream. A server started by an earlier agent
+    /// keeps those in its file.
+    private RecoverySettings presentRecovery(PostgresInstance instance)
+            throws InterruptedException {
         Upstream upstream = memory.upstream;
         if (upstream != null) {
             return RecoverySettings.standby(
-                    site.settings, memory.cluster, site.version(), upstream, memory.leading);
+                    instance.settings,
+                    memory.cluster,
+                    instance.version(),
+                    upstream,
+                    memory.leading);
         }
         Map<String, String> written = new TreeMap<>();
         RecoverySettings.NAMES.forEach(name -> {
             String value =
-                    site.data.version().atLeast(120_000) ? site.files.writtenByAnybody(name) : null;
+                    instance.data.version().atLeast(120_000)
+                            ? instance.files.writtenByAnyAgent(name)
+                            : null;
             if (value != null) {
                 written.put(name, value);
             }
@@ -370,164 +379,169 @@ public final class Configuration {
     }
 
     public OrderResult follow(
-            PostgresInstance site, Upstream upstream, boolean leading, Deadline by)
+            PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
-        PgVersion version = site.version();
-        if (!site.data.hasStandbySignal()) {
+        PgVersion version = instance.version();
+        if (!instance.data.hasStandbySignal()) {
             return new OrderResult.NeedsRestart("the server was not started as a standby");
         }
         MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
         RecoverySettings recovery =
-                RecoverySettings.standby(site.settings, memory.cluster, version, upstream, leading);
+                RecoverySettings.standby(
+                        instance.settings, memory.cluster, version, upstream, leading);
         files.lockInterruptibly();
         try {
-            boolean runs = follows(site, recovery);
+            boolean runs = follows(instance, recovery);
             if (!runs && !version.atLeast(130_000)) {
                 return new OrderResult.NeedsRestart(
-                        "before PostgreSQL 13 a new source takes a restart");
+                        "changing the replication source requires a restart before PostgreSQL 13");
             }
-            Parameters parameters = parameters(site, role, true);
+            Parameters parameters = parameters(instance, role, true);
             if (version.atLeast(120_000)) {
-                isToBeRead(site.autoConf.setsAny(RecoverySettings.NAMES));
-                site.files.writeRecoveryMarks(recovery, true, version);
+                markForReload(instance.autoConf.setsAny(RecoverySettings.NAMES));
+                instance.files.writeRecoveryMarks(recovery, true, version);
             }
-            writeAll(site, role, parameters, recovery);
+            writeAll(instance, role, parameters, recovery);
             memory.upstream = upstream;
             memory.leading = leading;
             if (memory.filesToRead || !runs) {
-                reload(site, by);
-                if (!upstream.isNone() && memory.toldRole == role) {
-                    callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
+                reload(instance, by);
+                if (!upstream.isNone() && memory.callbackRole == role) {
+                    callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
-            changeRole(site, role);
+            changeRole(instance, role);
             return OrderResult.DONE;
         } catch (IOException e) {
-            return new OrderResult.Failed("the configuration can't be written: " + e);
+            return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return Sql.isStarting(e)
-                    ? followWhenStarted(site, recovery, upstream, leading)
+                    ? followWhenStarted(instance, recovery, upstream, leading)
                     : new OrderResult.Failed(
-                            "the server doesn't take its new source: " + Sql.problem(e));
+                            "could not change the replication source: " + Sql.problem(e));
         } finally {
             files.unlock();
         }
     }
 
-    private static boolean follows(PostgresInstance site, RecoverySettings recovery)
+    private static boolean follows(PostgresInstance instance, RecoverySettings recovery)
             throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            if (!wanted.equals(inForce(site, name))) {
+            if (!wanted.equals(inForce(instance, name))) {
                 return false;
             }
         }
         return true;
     }
 
-    private static String inForce(PostgresInstance site, String name) throws SQLException {
-        return site.data.version().atLeast(120_000)
-                ? String.valueOf(site.sql.one("SELECT current_setting('" + name + "')"))
-                : site.files.recoverySetting(name);
+    private static String inForce(PostgresInstance instance, String name) throws SQLException {
+        return instance.data.version().atLeast(120_000)
+                ? String.valueOf(instance.sql.one("SELECT current_setting('" + name + "')"))
+                : instance.files.recoverySetting(name);
     }
 
-    /// A server that does not accept connections yet reads its source anew on a signal.
+    /// A server that does not accept connections yet still reloads its source settings on SIGHUP.
     private OrderResult followWhenStarted(
-            PostgresInstance site, RecoverySettings recovery, Upstream upstream, boolean leading)
+            PostgresInstance instance,
+            RecoverySettings recovery,
+            Upstream upstream,
+            boolean leading)
             throws InterruptedException {
-        if (!site.version().atLeast(130_000)) {
+        if (!instance.version().atLeast(130_000)) {
             return new OrderResult.NeedsRestart(
-                    "before PostgreSQL 13 a new source takes a restart");
+                    "changing the replication source requires a restart before PostgreSQL 13");
         }
         MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
         try {
-            site.files.writeRecoveryMarks(recovery, true, site.version());
-            writeAll(site, role, parameters(site, role, true), recovery);
+            instance.files.writeRecoveryMarks(recovery, true, instance.version());
+            writeAll(instance, role, parameters(instance, role, true), recovery);
         } catch (IOException e) {
-            return new OrderResult.Failed("the configuration can't be written: " + e);
+            return new OrderResult.Failed("could not write the configuration: " + e);
         }
         memory.upstream = upstream;
         memory.leading = leading;
-        tellToRead(site);
+        signalReload(instance);
         return OrderResult.DONE;
     }
 
-    /// After a bootstrap method of the user's: the recovery settings that made the data go.
-    public void becomeOrdinary(PostgresInstance site) throws InterruptedException {
+    /// Removes the recovery settings of a custom bootstrap method.
+    public void becomeOrdinary(PostgresInstance instance) throws InterruptedException {
         try {
-            site.files.writeRecoveryMarks(null, false, site.version());
+            instance.files.writeRecoveryMarks(null, false, instance.version());
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Recovery settings can''t be removed: {0}",
+                    "Could not remove the recovery settings: {0}",
                     e.toString());
         }
-        catchUp(site);
+        catchUp(instance);
     }
 
-    public OrderResult setSynchronousStandbys(PostgresInstance site, String ordered, Deadline by)
-            throws InterruptedException {
-        // Before the names are noted: whoever else writes the files would bring them along.
+    public OrderResult setSynchronousStandbys(
+            PostgresInstance instance, String ordered, Deadline by) throws InterruptedException {
+        // Lock before storing the names, or another writer of the files would apply them.
         files.lockInterruptibly();
         String before = memory.synchronousNames;
         try {
             boolean usersOwn = memory.cluster.replication() instanceof ReplicationMode.Asynchronous;
             memory.synchronousNames = usersOwn ? null : ordered;
-            return isReady(site) ? putInForce(site, ordered, by) : OrderResult.DONE;
+            return isReady(instance) ? putInForce(instance, ordered, by) : OrderResult.DONE;
         } catch (IOException e) {
             memory.synchronousNames = before;
-            return new OrderResult.Failed("the configuration can't be written: " + e);
+            return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return new OrderResult.Failed(
-                    "synchronous_standby_names could not be set: " + Sql.problem(e));
+                    "could not set synchronous_standby_names: " + Sql.problem(e));
         } finally {
             files.unlock();
         }
     }
 
-    private OrderResult putInForce(PostgresInstance site, String ordered, Deadline by)
+    private OrderResult putInForce(PostgresInstance instance, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
-        boolean standby = site.data.hasRecoverySignal();
+        boolean standby = instance.data.hasRecoverySignal();
         MemberRole role = role(standby);
-        Parameters parameters = parameters(site, role, standby);
-        writeAll(site, role, parameters, standby ? presentRecovery(site) : null);
-        removeSyncOverride(site);
+        Parameters parameters = parameters(instance, role, standby);
+        writeAll(instance, role, parameters, standby ? presentRecovery(instance) : null);
+        removeSyncOverride(instance);
         String names =
                 parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
-        boolean changes = !names.equals(synchronousNames(site));
-        // A standby is about to be promoted, and its first commit has to wait already.
+        boolean changes = !names.equals(synchronousNames(instance));
+        // The standby is about to be promoted, and even its first commit must be synchronous.
         boolean promotes =
                 standby && memory.cluster.replication().isSynchronous() && !ordered.isEmpty();
-        Deadline heeded =
+        Deadline applied =
                 by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
         if (changes) {
-            reload(site, by);
-            callbacks.call(site.settings, Callbacks.Event.ON_RELOAD, role);
+            reload(instance, by);
+            callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
             if (!standby && !names.isEmpty()) {
-                releaseWaiters(site);
+                releaseWaiters(instance);
             }
-            if (!names.equals(synchronousNames(site))) {
+            if (!names.equals(synchronousNames(instance))) {
                 return new OrderResult.Failed(
-                        "synchronous_standby_names is overridden by " + SyncSetting.source(site));
+                        "synchronous_standby_names is overridden by "
+                                + SyncSetting.source(instance));
             }
         }
-        return commitsWait(site, names, heeded) || (standby && !promotes)
+        return commitsWait(instance, names, applied) || (standby && !promotes)
                 ? OrderResult.DONE
                 : new OrderResult.Failed(
-                        "synchronous_standby_names is in force when the present checkpoint is over");
+                        "synchronous_standby_names takes effect after the current checkpoint");
     }
 
-    private String synchronousNames(PostgresInstance site) throws SQLException {
-        String names = SyncSetting.inForce(site);
+    private String synchronousNames(PostgresInstance instance) throws SQLException {
+        String names = SyncSetting.inForce(instance);
         memory.checkpointer.sessionHas(names);
         return names;
     }
 
-    /// Waits, bounded, until commits wait for the standbys that were ordered.
-    private boolean commitsWait(PostgresInstance site, String names, Deadline by)
+    /// Waits, up to the deadline, until commits wait for the requested standbys.
+    private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
             throws SQLException, InterruptedException {
         Checkpointer checkpointer = memory.checkpointer;
-        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(site)) {
+        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(instance)) {
             if (by.hasPassed()) {
                 return false;
             }
@@ -536,74 +550,76 @@ public final class Configuration {
         return true;
     }
 
-    /// A server looks at commits that wait when a standby reports, not when the names change; and a
-    /// standby that has everything reports every ten seconds only. A record in the WAL makes it
-    /// report now.
-    private static void releaseWaiters(PostgresInstance site) {
+    /// PostgreSQL rechecks waiting commits when a standby reports, not when the names change. A
+    /// standby that has caught up reports only every ten seconds. A WAL record makes it report
+    /// immediately.
+    private static void releaseWaiters(PostgresInstance instance) {
         try {
-            site.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
+            instance.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
         } catch (SQLException e) {
             // They are released a few seconds later.
         }
     }
 
-    public OrderResult assumeRole(PostgresInstance site, MemberRole role, Deadline by)
+    public OrderResult assumeRole(PostgresInstance instance, MemberRole role, Deadline by)
             throws InterruptedException {
-        changeRole(site, role);
-        if (!canTakeConfiguration(site)) {
+        changeRole(instance, role);
+        if (!canTakeConfiguration(instance)) {
             return OrderResult.DONE;
         }
         if (role.isPrimary()) {
             memory.upstream = null;
         }
-        return rewriteRunning(site, by, false);
+        return rewriteRunning(instance, by, false);
     }
 
-    /// Takes over a server that ran before this manager did: callbacks are told of it as of one
-    /// that was started, and only then of what becomes of it.
-    public void join(PostgresInstance site) {
-        if (memory.toldRole != null || !canTakeConfiguration(site)) {
+    /// Takes over a server that was running before this manager started. Runs `on_start` for it
+    /// before any other callback.
+    public void join(PostgresInstance instance) {
+        if (memory.callbackRole != null || !canTakeConfiguration(instance)) {
             return;
         }
-        MemberRole role = site.data.hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY;
+        MemberRole role =
+                instance.data.hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY;
         memory.role = role;
-        memory.toldRole = role;
-        callbacks.call(site.settings, Callbacks.Event.ON_START, role);
+        memory.callbackRole = role;
+        callbacks.call(instance.settings, Callbacks.Event.ON_START, role);
     }
 
-    /// Takes note of the role; tells the callbacks when it is another than they were last told.
-    public void changeRole(PostgresInstance site, MemberRole role) {
+    /// Records the role, and runs `on_role_change` if it differs from the role last passed to a
+    /// callback.
+    public void changeRole(PostgresInstance instance, MemberRole role) {
         memory.role = role;
-        MemberRole told = memory.toldRole;
-        if (told != null && !Callbacks.isSameRole(told, role) && !memory.bootstrapping) {
-            memory.toldRole = role;
-            callbacks.call(site.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
-        } else if (told == null) {
-            memory.toldRole = role;
+        MemberRole previous = memory.callbackRole;
+        if (previous != null && !Callbacks.isSameRole(previous, role) && !memory.bootstrapping) {
+            memory.callbackRole = role;
+            callbacks.call(instance.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
+        } else if (previous == null) {
+            memory.callbackRole = role;
         }
     }
 
-    /// Makes the server read its files, and waits, bounded, until it has. The signal is sent even
-    /// if the server can't be asked: the files may be what lets the agent in again.
-    private void reload(PostgresInstance site, Deadline by)
+    /// Reloads the configuration and waits for the reload, up to the deadline. The signal is sent
+    /// even if the server cannot be queried, because the new files may restore the agent's access.
+    private void reload(PostgresInstance instance, Deadline by)
             throws SQLException, InterruptedException {
         String query = "SELECT pg_conf_load_time()::text";
         String before;
         try {
-            before = site.sql.one(query);
+            before = instance.sql.one(query);
         } finally {
-            tellToRead(site);
+            signalReload(instance);
         }
         Deadline seen = by.within(RELOAD_WAIT);
-        while (Objects.equals(before, site.sql.one(query)) && !seen.hasPassed()) {
+        while (Objects.equals(before, instance.sql.one(query)) && !seen.hasPassed()) {
             Thread.sleep(POLL);
         }
     }
 
-    private void tellToRead(PostgresInstance site) {
-        // In this order: what is written or asked for from now on counts anew.
+    private void signalReload(PostgresInstance instance) {
+        // Clear the flag first, so that a concurrent change or request sets it again.
         memory.filesToRead = false;
-        if (!site.postmaster.signal(Signal.HUP)) {
+        if (!instance.postmaster.signal(Signal.HUP)) {
             memory.filesToRead = true;
         }
     }

@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a server has against a parameter, read from what it writes in English.
+/// A parameter error, parsed from the server's English output.
 ///
-/// @param reason what follows "'value' …" in a sentence, with the range or the words that are
-///   allowed; null when the server has no such parameter
-/// @param bound the nearest number in the range, in the parameter's own unit; null for none
+/// @param reason the text that follows the quoted value, with the allowed range or values; null if
+///   the parameter is unknown
+/// @param bound the nearest number in the valid range, in the parameter's unit; null for none
 public record ParameterError(String parameter, @Nullable String reason, @Nullable String bound) {
 
     private static final Pattern MESSAGE =
@@ -26,14 +26,16 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
     private static final Pattern PARAMETER = Pattern.compile("parameter \"([^\"]+)\"");
 
     String sentence(String value) {
-        return reason == null ? "this server has no such parameter" : "'" + value + "' " + reason;
+        return reason == null
+                ? "unrecognized configuration parameter"
+                : "'" + value + "' " + reason;
     }
 
-    /// @param names the parameter that stands in each line of the file that was read
-    public static List<ParameterError> parse(String told, List<String> names) {
+    /// @param names the parameter on each line of the file that the server read
+    public static List<ParameterError> parse(String output, List<String> names) {
         List<ParameterError> result = new ArrayList<>();
         boolean addsToLast = false;
-        for (String line : told.lines().toList()) {
+        for (String line : output.lines().toList()) {
             Matcher m = MESSAGE.matcher(line);
             if (!m.find()) {
                 continue;
@@ -44,10 +46,10 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
                 }
                 continue;
             }
-            ParameterError objection = of(m.group(2), names);
-            addsToLast = objection != null;
-            if (objection != null) {
-                result.add(objection);
+            ParameterError error = of(m.group(2), names);
+            addsToLast = error != null;
+            if (error != null) {
+                result.add(error);
             }
         }
         return result;
@@ -67,7 +69,7 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
                     isLess(range.group(1), range.group(4)) ? range.group(4) : range.group(6);
             return new ParameterError(
                     range.group(2),
-                    "is not from " + range.group(3) + " to " + range.group(5),
+                    "is outside the valid range " + range.group(3) + " to " + range.group(5),
                     nearest);
         }
         Matcher unknown = UNKNOWN.matcher(message);
@@ -80,7 +82,9 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
             return line > names.size()
                     ? null
                     : new ParameterError(
-                            names.get(line - 1), "can't be written into a configuration", null);
+                            names.get(line - 1),
+                            "causes a syntax error in the configuration file",
+                            null);
         }
         Matcher parameter = PARAMETER.matcher(message);
         if (!parameter.find()) {
@@ -89,7 +93,7 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
         String rest = message.substring(parameter.end());
         return new ParameterError(
                 parameter.group(1),
-                rest.startsWith(" requires") ? "is wrong: it" + rest : "is not allowed",
+                rest.startsWith(" requires") ? "is invalid: it" + rest : "is not allowed",
                 null);
     }
 

@@ -19,20 +19,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the installed server read parameters from a folder of their own before they are written
-/// where it runs: no one else knows the names, words, units and ranges of its version and build.
+/// Validates parameters with the installed server binary, in a temporary directory, before they are
+/// written to the real configuration. Only that binary knows the names, values, units and ranges of
+/// its version and build.
 public final class ParameterTrial {
 
     private static final System.Logger LOG = System.getLogger(ParameterTrial.class.getName());
 
-    /// The server tells all unknown names at once, then all wrong values; the rest is a reserve.
+    /// The server reports all unknown names first, then all invalid values. The other rounds are
+    /// spare.
     private static final int ROUNDS_MAX = 5;
 
-    /// The policy's own: they change in moments that must not wait for a program.
+    /// Set by the policy at times when it cannot wait for an external process.
     private static final Set<String> NOT_TRIED =
             Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES, "hot_standby_feedback");
 
-    /// They decide how the server words its objections, so it reads them after everything else.
+    /// These affect the format of the server's error messages, so they are written last.
     private static final Set<String> WORDING =
             Set.of("log_min_messages", "log_error_verbosity", "log_line_prefix", "log_destination");
 
@@ -43,9 +45,9 @@ public final class ParameterTrial {
     private record Verdict(
             Map<String, String> asked, Map<String, String> accepted, List<String> problems) {}
 
-    /// A file for the server to read.
+    /// A configuration file to validate.
     ///
-    /// @param names the parameter that stands in each line
+    /// @param names the parameter on each line
     private record Draft(String text, List<String> names) {}
 
     public ParameterTrial(Binaries binaries, CommandRunner runner) {
@@ -53,8 +55,9 @@ public final class ParameterTrial {
         this.runner = runner;
     }
 
-    /// The same parameters without what the server would refuse: numbers are moved into their
-    /// range, everything else is left out. All of them when the server can't be asked.
+    /// Returns the parameters without those that the server would reject. Numbers are clamped to
+    /// their range; other invalid values are dropped. Returns all parameters if the binary cannot
+    /// be run.
     public synchronized Parameters of(Parameters wanted) throws InterruptedException {
         Map<String, String> asked = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         asked.putAll(wanted.values());
@@ -82,18 +85,21 @@ public final class ParameterTrial {
         try {
             for (int round = 0; round < ROUNDS_MAX; round++) {
                 Draft draft = draft(accepted);
-                List<ParameterError> objections =
+                List<ParameterError> errors =
                         ParameterError.parse(read(draft.text()), draft.names());
                 boolean changed = false;
-                for (ParameterError objection : objections) {
-                    changed |= heed(objection, accepted, problems);
+                for (ParameterError error : errors) {
+                    changed |= correct(error, accepted, problems);
                 }
                 if (!changed) {
                     break;
                 }
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "Parameters can''t be tried: {0}", e.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not validate the parameters: {0}",
+                    e.getMessage());
             return new Verdict(asked, accepted, problems);
         }
         Verdict verdict = new Verdict(asked, accepted, problems);
@@ -101,11 +107,11 @@ public final class ParameterTrial {
         return verdict;
     }
 
-    private static boolean heed(
-            ParameterError objection, Map<String, String> accepted, List<String> problems) {
-        String name = objection.parameter();
+    private static boolean correct(
+            ParameterError error, Map<String, String> accepted, List<String> problems) {
+        String name = error.parameter();
         String value = accepted.get(name);
-        String instead = objection.bound();
+        String instead = error.bound();
         if (instead == null) {
             instead = ControlledParameter.fallback(name);
         }
@@ -121,8 +127,8 @@ public final class ParameterTrial {
                 "postgresql.parameters."
                         + name
                         + ": "
-                        + objection.sentence(value)
-                        + (instead == null ? ": left out" : ": using " + instead));
+                        + error.sentence(value)
+                        + (instead == null ? ": ignored" : ": using " + instead));
         return true;
     }
 
@@ -143,34 +149,34 @@ public final class ParameterTrial {
         return WORDING.contains(lower) || lower.startsWith("lc_") ? 1 : 0;
     }
 
-    /// What the server says about a configuration.
+    /// Returns the server's error output for a configuration.
     private String read(String text) throws IOException, InterruptedException {
-        Path folder =
+        Path directory =
                 Files.createTempDirectory(
                         "tamada-",
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
-        Path conf = folder.resolve("postgresql.conf");
+        Path conf = directory.resolve("postgresql.conf");
         try {
             AtomicFile.write(conf, text, AtomicFile.OWNER_ONLY);
-            // Printing a parameter, it reads its configuration and starts nothing.
-            CommandResult told =
+            // With -C, postgres reads its configuration and exits without starting.
+            CommandResult result =
                     runner.run(
                             Command.of(
                                             binaries.path("postgres"),
                                             "-C",
                                             "data_directory",
                                             "-D",
-                                            folder.toString())
+                                            directory.toString())
                                     .with("LC_ALL", "C"),
                             Binaries.QUICK);
-            if (told.exitCode() == CommandResult.NOT_STARTED) {
-                throw new IOException(told.problem("postgres"));
+            if (result.exitCode() == CommandResult.NOT_STARTED) {
+                throw new IOException(result.problem("postgres"));
             }
-            return told.err();
+            return result.err();
         } finally {
             Files.deleteIfExists(conf);
-            Files.deleteIfExists(folder);
+            Files.deleteIfExists(directory);
         }
     }
 }

@@ -13,12 +13,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters that a server is to run with.
+/// The parameters that a server should run with.
 ///
-/// @param values name to value, in the order of the file
-/// @param raised parameters that stay higher than wanted until the primary has been restarted with
-///   less
-/// @param problems sentences about values that were not taken as written
+/// @param values the values by name, in file order
+/// @param raised parameters that stay above the configured value until the primary has been
+///   restarted with it
+/// @param problems messages about values that were changed or ignored
 public record Parameters(Map<String, String> values, PendingRestart raised, List<String> problems) {
 
     static final String SYNCHRONOUS_STANDBY_NAMES = "synchronous_standby_names";
@@ -30,11 +30,11 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         problems = List.copyOf(problems);
     }
 
-    /// What the wanted values depend on besides the settings.
+    /// The inputs other than the settings that determine the values.
     ///
-    /// @param synchronousNames what the policy ordered; null when the user's own value counts
-    /// @param control the values of the control file by its own names, for a server that starts or
-    ///   runs in recovery; null for a primary
+    /// @param synchronousNames the value ordered by the policy; null if the user's value applies
+    /// @param control the control file values by label, for a server in recovery; null for a
+    ///   primary
     public record Circumstances(
             PgVersion version,
             MemberRole role,
@@ -54,7 +54,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
             variant.forEach((name, value) -> {
                 if (ControlledParameter.names().contains(name)) {
                     problems.add(
-                            "parameters of one role can't set "
+                            "role-specific parameters cannot set "
                                     + name
                                     + ": it must be equal on all members");
                 } else {
@@ -67,12 +67,12 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
                         RecoverySettings.NAMES.contains(name.toLowerCase(java.util.Locale.ROOT)));
         convertWalKeep(p, now.version());
         control(p, settings, now.version(), problems);
-        // The server itself would look for them from where it was started.
+        // The server would resolve relative paths against its initial working directory.
         for (String file : List.of("hba_file", "ident_file")) {
             p.computeIfPresent(file, (_, path) -> settings.configDir.resolve(path).toString());
         }
         if (now.synchronousNames() != null) {
-            // Also when it is empty: an included file may have another value.
+            // Set it even if empty: an included file may have another value.
             p.put(SYNCHRONOUS_STANDBY_NAMES, now.synchronousNames());
         }
         if (now.feedbackNeeded()) {
@@ -83,9 +83,8 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         return new Parameters(p, raised, problems);
     }
 
-    /// For a server that nobody reads from while it recovers. It takes every change of the
-    /// primary's limits that the log tells of, where others stop at one that is higher than their
-    /// own.
+    /// Disables `hot_standby`, for a recovery that needs no read access. The server then replays
+    /// any increase of the primary's limits, where a hot standby would stop.
     Parameters withoutHotStandby() {
         Map<String, String> all = new TreeMap<>(values);
         all.put(ControlledParameter.HOT_STANDBY.parameter, "off");
@@ -138,7 +137,8 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         p.remove(version.atLeast(130_000) ? "wal_keep_segments" : "wal_keep_size");
     }
 
-    /// One is the other's successor: what is given for either counts for this server.
+    /// Converts between `wal_keep_segments` and its successor `wal_keep_size`, so that either works
+    /// on any version.
     private static void convertWalKeep(Map<String, String> p, PgVersion version) {
         if (version.atLeast(130_000)) {
             OptionalLong segments = Values.integer(p.remove("wal_keep_segments"));
@@ -154,8 +154,8 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         }
     }
 
-    /// A standby refuses to start with less than its primary had, so the control file's higher
-    /// values stay for now.
+    /// A standby cannot start with lower limits than its primary had, so higher values from the
+    /// control file are kept for now.
     private static PendingRestart raise(Map<String, String> p, Map<String, String> control) {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         ControlledParameter.IN_CONTROL_FILE.forEach((name, controlled) -> {

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a server loads at its start, and can't start without.
+/// Checks that the libraries in `shared_preload_libraries` exist. The server cannot start without
+/// them.
 final class PreloadedLibraries {
 
-    /// Those of `shared_preload_libraries`, as the files have it now, each with the places where
-    /// the server looks. Whether it is there is for us to see: before version 11 the server doesn't
-    /// tell of files outside its data. Nothing is loaded for that: a library may do anything.
+    /// Lists the libraries in the current configuration files, each with the paths that the server
+    /// searches. The agent checks the paths itself, because before version 11 the server cannot
+    /// access files outside its data directory. No library is loaded, since loading runs its code.
     private static final String PLACES =
             """
             WITH wanted AS (
@@ -39,15 +40,15 @@ final class PreloadedLibraries {
 
     private PreloadedLibraries() {}
 
-    /// Whether the running server, by its files as they are now, would start again.
+    /// Checks whether the running server would restart with its current files.
     ///
-    /// @return null when nothing is known to be missing, else what to do about it
-    static @Nullable String missing(PostgresInstance site) {
+    /// @return null if no library is known to be missing, otherwise the problem and its remedy
+    static @Nullable String missing(PostgresInstance instance) {
         Map<String, Boolean> found;
         try {
-            found = site.sql.call(connection -> found(site, connection));
+            found = instance.sql.call(connection -> found(instance, connection));
         } catch (SQLException e) {
-            // Who can't be asked hasn't said that one is missing.
+            // A failed query is no evidence of a missing library.
             return null;
         }
         String missing =
@@ -57,20 +58,21 @@ final class PreloadedLibraries {
                         .collect(Collectors.joining(", "));
         return missing.isEmpty()
                 ? null
-                : "postgresql.parameters.shared_preload_libraries: there is no library "
+                : "postgresql.parameters.shared_preload_libraries: library "
                         + missing
-                        + " on this machine, and PostgreSQL would not start again: install it or take it out";
+                        + " not found on this host, so PostgreSQL would fail to restart: "
+                        + "install it or remove it from the list";
     }
 
-    /// Each library, and whether it is in one of its places.
-    private static Map<String, Boolean> found(PostgresInstance site, Connection connection)
+    /// Returns, for each library, whether it exists at one of its paths.
+    private static Map<String, Boolean> found(PostgresInstance instance, Connection connection)
             throws SQLException {
         Map<String, Boolean> found = new LinkedHashMap<>();
         try (Statement statement = connection.createStatement();
                 ResultSet places = statement.executeQuery(PLACES)) {
             while (places.next()) {
                 boolean there =
-                        Files.isRegularFile(site.settings.dataDir.resolve(places.getString(2)));
+                        Files.isRegularFile(instance.settings.dataDir.resolve(places.getString(2)));
                 found.merge(places.getString(1), there, Boolean::logicalOr);
             }
         }

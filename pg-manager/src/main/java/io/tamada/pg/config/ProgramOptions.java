@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A user's options for one of PostgreSQL's programs; those that would take the reins out of our
-/// hands are refused. One may be given several times: each tablespace has a mapping of its own.
+/// User options for a PostgreSQL tool. Options that the agent must control are rejected. An option
+/// may be repeated, such as one mapping per tablespace.
 public record ProgramOptions(List<Option> all) {
 
     public static final ProgramOptions NONE = new ProgramOptions(List.of());
@@ -24,7 +24,7 @@ public record ProgramOptions(List<Option> all) {
         return all.stream().anyMatch(option -> option.name().equals(name));
     }
 
-    /// What was given for that option; empty when it is bare or absent.
+    /// Returns the values of an option; empty if it is absent or has no value.
     public List<String> values(String name) {
         List<String> values = new ArrayList<>();
         for (Option option : all) {
@@ -43,7 +43,7 @@ public record ProgramOptions(List<Option> all) {
                 .orElse(null);
     }
 
-    /// The forbidden ones among them.
+    /// Returns the options whose names are in the given set.
     public List<String> forbidden(Set<String> names) {
         return all.stream().map(Option::name).filter(names::contains).distinct().sorted().toList();
     }

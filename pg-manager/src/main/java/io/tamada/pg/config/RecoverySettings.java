@@ -17,17 +17,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How a server in recovery gets its WAL.
+/// The settings that determine how a server in recovery gets its WAL.
 ///
-/// @param parameters `primary_conninfo` and its like, by name
-/// @param passfile the lines that the pgpass file must have; empty for none
+/// @param parameters `primary_conninfo` and related parameters, by name
+/// @param passfile the required lines of the pgpass file; empty for none
 public record RecoverySettings(Map<String, String> parameters, String passfile) {
 
     private static final System.Logger LOG = System.getLogger(RecoverySettings.class.getName());
 
     private static final String DELAY = "recovery_min_apply_delay";
 
-    /// Every parameter that belongs to recovery; never written among the others.
+    /// All recovery parameters. They are written separately from the other parameters.
     public static final Set<String> NAMES =
             Set.of(
                     "archive_cleanup_command",
@@ -53,7 +53,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         parameters = java.util.Collections.unmodifiableMap(new TreeMap<>(parameters));
     }
 
-    /// For a standby.
+    /// Returns the settings for a standby.
     public static RecoverySettings standby(
             ServerSettings settings,
             ClusterSettings cluster,
@@ -77,7 +77,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
                     }
                 });
         if (version.atLeast(120_000)) {
-            // Whatever an included file says, a standby has no target.
+            // A standby must have no recovery target, even if an included file sets one.
             for (String target : Set.of("", "_name", "_time", "_xid", "_lsn")) {
                 p.put("recovery_target" + target, "");
             }
@@ -107,7 +107,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             }
         }
         if (version.atLeast(120_000)) {
-            // Nor has it a source but the one it is told.
+            // Likewise, an included file must not set the source.
             p.putIfAbsent("primary_conninfo", "");
             p.putIfAbsent("primary_slot_name", "");
         }
@@ -123,7 +123,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
                 || cluster.isStandbyCluster();
     }
 
-    /// What a standby would not start with, and doesn't get: each a sentence for operators.
+    /// Returns a message for each value that is ignored because a standby would not start with it.
     static List<String> problems(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> delays = new TreeMap<>();
         putIfPresent(delays, "postgresql.recovery_conf", settings.recoveryConf.get(DELAY));
@@ -143,7 +143,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
                                 + DELAY
                                 + ": '"
                                 + e.getValue()
-                                + "' is not a time from 0 to 24d, such as 30min: left out")
+                                + "' is not a duration from 0 to 24d, such as 30min: ignored")
                 .toList();
     }
 
@@ -152,13 +152,13 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return millis >= 0 && millis <= Integer.MAX_VALUE;
     }
 
-    /// For a start that recovers to a point and then goes on as a primary.
+    /// Returns the settings for a point-in-time recovery.
     public static RecoverySettings pointInTime(
             Map<String, String> recoveryConf, PgVersion version) {
         return new RecoverySettings(named(recoveryConf, version), "");
     }
 
-    /// Whether recovery to a point ends in a primary, without a pause in which people read.
+    /// Whether the recovery ends in a promotion, without pausing for read-only queries.
     boolean endsByItself() {
         boolean target =
                 Stream.of("", "_name", "_time", "_xid", "_lsn")
@@ -167,8 +167,8 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return !target || "promote".equals(parameters.get("recovery_target_action"));
     }
 
-    /// The same by the names that this version has for them. What it doesn't know would keep it
-    /// from starting, and is left out.
+    /// Translates the settings to the names that this version uses. Unknown settings are dropped,
+    /// because they would prevent startup.
     private static Map<String, String> named(Map<String, String> given, PgVersion version) {
         Map<String, String> result = new TreeMap<>();
         given.forEach((name, value) -> {
@@ -195,7 +195,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
                     } else {
                         LOG.log(
                                 System.Logger.Level.WARNING,
-                                "postgresql.recovery_conf.{0}: there is no such recovery setting: left out",
+                                "postgresql.recovery_conf.{0}: unrecognized recovery setting: ignored",
                                 name);
                     }
                 }
@@ -211,7 +211,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         }
     }
 
-    /// Where the source listens; null when there is none.
+    /// Returns the address of the source; null if there is none.
     public static @Nullable ServerAddress address(Upstream upstream, ServerSettings settings) {
         return switch (upstream) {
             case Upstream.None() -> null;

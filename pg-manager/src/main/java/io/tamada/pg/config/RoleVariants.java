@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A setting that may be given for one role, by a suffix: `parameters_primary`,
-/// `pg_hba_standby_leader`.
+/// A setting with role-specific variants, such as `parameters_primary` or `pg_hba_standby_leader`.
 ///
-/// @param base without suffix; null when absent
-/// @param byRole role suffix to its value
+/// @param base the value without a suffix; null if absent
+/// @param byRole the values by role suffix
 public record RoleVariants<T>(@Nullable T base, Map<String, T> byRole) {
 
     private static final String[] SUFFIXES = {"primary", "replica", "standby_leader"};
@@ -26,7 +25,7 @@ public record RoleVariants<T>(@Nullable T base, Map<String, T> byRole) {
         return new RoleVariants<>(read.apply(key), byRole);
     }
 
-    /// The value for a role alone; null when there is no variant for it.
+    /// Returns the role-specific value; null if there is none.
     @Nullable T variant(MemberRole role) {
         String suffix =
                 switch (role) {
@@ -38,7 +37,7 @@ public record RoleVariants<T>(@Nullable T base, Map<String, T> byRole) {
         return byRole.get(suffix);
     }
 
-    /// The variant where there is one, else the base.
+    /// Returns the role-specific value if there is one, otherwise the base value.
     @Nullable T replacing(MemberRole role) {
         T variant = variant(role);
         return variant != null ? variant : base;

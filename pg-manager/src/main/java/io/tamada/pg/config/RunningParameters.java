@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Compares what a server runs with what it is to run.
+/// Compares the parameters of a running server with the configured ones.
 public final class RunningParameters {
 
     /// @param setting in `unit`
@@ -23,7 +23,7 @@ public final class RunningParameters {
 
     private RunningParameters() {}
 
-    /// The parameters that differ and take effect only by a restart.
+    /// Returns the changed parameters that require a restart.
     static PendingRestart pending(Connection connection, Parameters wanted) throws SQLException {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         String sql =
@@ -35,7 +35,7 @@ public final class RunningParameters {
                 String name = SqlProbe.text(r, "name");
                 if (RecoverySettings.NAMES.contains(name)
                         || name.equals(ControlledParameter.HOT_STANDBY.parameter)) {
-                    // They come and go with the role: a promoted server need not restart for them.
+                    // These change with the role. A promoted server needs no restart for them.
                     continue;
                 }
                 Running running =
@@ -44,9 +44,9 @@ public final class RunningParameters {
                                 r.getString("unit"),
                                 SqlProbe.text(r, "vartype"));
                 String value = wanted.values().get(name);
-                // What is on the command line wins over the file, so the server can't tell that the
-                // file has something else. Of all others it knows best: -1, for instance, may mean
-                // just what runs.
+                // The command line overrides the file, so the server does not report these as
+                // pending. For all others, trust the server: -1, for example, may resolve to the
+                // running value.
                 boolean differs =
                         (value != null && ControlledParameter.names().contains(name))
                                 ? !same(running, value)
@@ -62,7 +62,7 @@ public final class RunningParameters {
         return new PendingRestart(changes);
     }
 
-    /// Whether a value as written means what runs.
+    /// Whether a configured value is equivalent to the running one.
     public static boolean same(Running running, String wanted) {
         return switch (running.type()) {
             case "bool" -> Values.bool(running.setting()).equals(Values.bool(wanted));
@@ -89,7 +89,7 @@ public final class RunningParameters {
         return value.isPresent() && set.isPresent() && value.getAsLong() == set.getAsLong();
     }
 
-    /// What a bare number counts, in bytes or microseconds; empty without a unit. `8kB` is one
+    /// Returns the size of a unit in bytes or microseconds; empty without a unit. `8kB` is one
     /// unit.
     private static OptionalLong base(@Nullable String unit) {
         return unit == null || unit.isEmpty()
@@ -102,7 +102,7 @@ public final class RunningParameters {
         return unit != null && unit.endsWith("B") ? Values.BYTES : Values.MICROS;
     }
 
-    /// In the largest unit that leaves a whole number.
+    /// Formats the value in the largest unit that gives a whole number.
     public static String readable(Running running) {
         OptionalLong base = base(running.unit());
         OptionalLong set = Values.integer(running.setting());

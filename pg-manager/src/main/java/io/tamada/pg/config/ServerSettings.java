@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The `postgresql` section, parsed and checked: what `PostgresSettings` holds. Immutable.
+/// The parsed and validated `postgresql` section behind `PostgresSettings`. Immutable.
 public final class ServerSettings {
 
-    /// The file in a data directory where agents keep a copy of the dynamic configuration.
+    /// The name of the file in the data directory that holds a copy of the dynamic configuration.
     public static final String DYNAMIC_COPY = "patroni.dynamic.json";
 
     private static final String SCRAM = "scram-sha-256";
@@ -69,7 +69,7 @@ public final class ServerSettings {
     public final boolean removeDataOnDivergedTimelines;
     public final boolean removeDataOnMissingWal;
 
-    /// Where diverged WAL is kept before it is undone; null for nowhere.
+    /// The directory for diverged WAL, saved before it is discarded; null to save none.
     public final @Nullable Path keepDivergedWal;
 
     public final Map<String, String> callbacks;
@@ -168,26 +168,27 @@ public final class ServerSettings {
         this.bootstrap = BootstrapSettings.of(new SettingsTree("bootstrap", givenBootstrap));
     }
 
-    /// Reads the merged configuration.
+    /// Parses the merged configuration.
     ///
-    /// @param postgresql the `postgresql` section in force, see [#merge]
-    /// @param bootstrap the `bootstrap` section; empty when there is none
-    /// @throws IllegalArgumentException naming the setting, its value and what is expected
+    /// @param postgresql the effective `postgresql` section, see [#merge]
+    /// @param bootstrap the `bootstrap` section; empty if there is none
+    /// @throws IllegalArgumentException if a setting is invalid; the message names the setting, its
+    ///   value and the expected value
     public static ServerSettings of(
             String scope, MemberName name, ConfigDocument postgresql, ConfigDocument bootstrap) {
         return new ServerSettings(scope, name, postgresql, bootstrap);
     }
 
-    /// These settings laid over a dynamic `postgresql` section. Parameters that all members must
-    /// agree on keep their value where the section has none.
+    /// Merges these settings into a dynamic `postgresql` section. Parameters that must be equal on
+    /// all members keep their current value if that section does not set them.
     public ServerSettings over(ConfigDocument dynamic) {
         ConfigDocument fallback =
                 ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
         return of(scope, name, merge(fallback.patched(dynamic), given), givenBootstrap);
     }
 
-    /// Whether `pg_hba` admits nobody whose password is stored in another way: what PostgreSQL
-    /// stores before 14 unless it is told to.
+    /// Whether passwords must be stored as SCRAM for `pg_hba` to accept them. Before version 14,
+    /// PostgreSQL stores MD5 by default.
     public boolean requiresScram() {
         Map<String, String> own = parameters.base();
         if (own != null && own.containsKey("password_encryption")) {
@@ -202,10 +203,12 @@ public final class ServerSettings {
                 .anyMatch(line -> List.of(line.strip().split("\\s+")).contains(SCRAM));
     }
 
-    /// Lays this member's `postgresql` section over the dynamic one.
+    /// Merges the local `postgresql` section into the dynamic one.
     ///
-    /// The dynamic one may not carry what is local to a member, and parameters that all members
-    /// must agree on count from the dynamic one alone.
+    /// Local settings take precedence, except for the parameters that must be equal on all members:
+    /// those come only from the dynamic section. Member-specific settings such as `listen` and
+    /// `data_dir` come only from the local section. An empty local `parameters` section overrides
+    /// nothing.
     public static ConfigDocument merge(ConfigDocument dynamic, ConfigDocument local) {
         Map<String, @Nullable Object> shared = new LinkedHashMap<>(dynamic.root());
         shared.keySet().removeAll(LOCAL_ONLY);
@@ -220,7 +223,8 @@ public final class ServerSettings {
             });
             own.put("parameters", parameters);
         }
-        // Parameters are merged one by one; of everything else the local section has the whole say.
+        // Parameters are merged individually. Any other local key replaces the dynamic one
+        // entirely.
         own.keySet().stream().filter(key -> !key.equals("parameters")).forEach(shared::remove);
         return ConfigDocument.of(shared).patched(ConfigDocument.of(own));
     }
@@ -233,13 +237,13 @@ public final class ServerSettings {
         return dataDir;
     }
 
-    /// The host by which the server is reached from this machine.
+    /// Returns the host name or address for local connections to the server.
     public String localHost() {
         return LocalAddress.reachable(listen.host());
     }
 
-    /// What other servers need besides the user's name to log in as superuser here, as libpq writes
-    /// it; null when that is nothing.
+    /// Returns the superuser's password and client certificate settings in libpq format, for
+    /// connections between servers; null if there are none.
     public @Nullable String superuserLogin() {
         Secret password = superuser.password();
         String login =
@@ -251,12 +255,12 @@ public final class ServerSettings {
         return login.isEmpty() ? null : login;
     }
 
-    /// The name of PostgreSQL's server program, as its processes show it.
+    /// Returns the name of the PostgreSQL server executable, as shown in the process list.
     public String serverProgram() {
         return binNames.getOrDefault("postgres", "postgres");
     }
 
-    /// `use_pg_rewind`.
+    /// Returns the value of `use_pg_rewind`.
     public boolean useRewind() {
         return useRewind;
     }
@@ -273,18 +277,20 @@ public final class ServerSettings {
         return removeDataOnMissingWal;
     }
 
-    /// Some replica method needs no running source.
+    /// Whether at least one replica creation method works without a running source server.
     public boolean cloneWithoutLeader() {
         return replicaMethods.stream()
                 .anyMatch(m -> m instanceof ReplicaMethod.CustomMethod custom && custom.noLeader());
     }
 
-    /// What to publish for clients: address and database, no credentials.
+    /// Returns the connection URL published for clients. It contains the address and the database,
+    /// but no credentials.
     public String connUrl() {
         return "postgres://" + connectAddress.urlForm() + "/" + database;
     }
 
-    /// What to publish for clients behind a proxy; null without `proxy_address`.
+    /// Returns the connection URL published for clients that use a proxy; null if `proxy_address`
+    /// is not set.
     public @Nullable String proxyUrl() {
         return proxyAddress == null
                 ? null

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A section of the configuration with its place in the file, for errors that say where and what is
-/// expected.
+/// A configuration section and its path, for errors that name the setting and the expected value.
 public final class SettingsTree {
 
     private final String place;
@@ -42,7 +41,7 @@ public final class SettingsTree {
         return value.toString();
     }
 
-    /// An empty text is as good as none.
+    /// An empty string is treated as absent.
     public String text(String key, String fallback) {
         String value = text(key);
         return value == null || value.isBlank() ? fallback : value;
@@ -55,7 +54,7 @@ public final class SettingsTree {
             try {
                 ShellWords.split(value);
             } catch (IllegalArgumentException e) {
-                throw wrong(key, value, "a command line: a quote is never closed");
+                throw wrong(key, value, "a valid command line: unterminated quote");
             }
         }
         return value;
@@ -92,7 +91,7 @@ public final class SettingsTree {
         return document.root();
     }
 
-    /// A mapping of names to values as PostgreSQL writes them; keys without value are left out.
+    /// Returns a mapping with values in PostgreSQL's format. Keys without a value are omitted.
     public Map<String, String> texts(String key) {
         Map<String, String> result = new LinkedHashMap<>();
         section(key)
@@ -112,7 +111,7 @@ public final class SettingsTree {
         return value instanceof Boolean flag ? (flag ? "on" : "off") : value.toString();
     }
 
-    /// A list of lines; null when absent. A block of text counts as its lines.
+    /// Returns a list of lines; null if absent. A text block is split into lines.
     public @Nullable List<String> lines(String key) {
         Object value = document.at(key);
         return switch (value) {
@@ -169,7 +168,7 @@ public final class SettingsTree {
         return quoted ? text.substring(1, text.length() - 1) : text;
     }
 
-    /// Words of a list or a text with commas; the fallback when absent.
+    /// Returns the items of a list or of a comma-separated string; the fallback if absent.
     public List<String> words(String key, List<String> fallback) {
         Object value = document.at(key);
         return switch (value) {

@@ -3,13 +3,13 @@ package io.tamada.pg.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a command line into words as a shell does: quotes and backslashes, no variables, no
-/// patterns.
+/// Splits a command line into words as a shell does. Supports quotes and backslashes, but not
+/// variables or globs.
 public final class ShellWords {
 
     private ShellWords() {}
 
-    /// @throws IllegalArgumentException when a quote is never closed
+    /// @throws IllegalArgumentException if a quote is not terminated
     public static List<String> split(String line) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();
@@ -41,7 +41,7 @@ public final class ShellWords {
             }
         }
         if (quote != 0) {
-            throw new IllegalArgumentException("'" + line + "' has an open quote");
+            throw new IllegalArgumentException("'" + line + "' has an unterminated quote");
         }
         if (inWord) {
             words.add(word.toString());

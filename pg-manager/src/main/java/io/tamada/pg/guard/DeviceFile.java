@@ -17,9 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A device that is open for writing and never blocks, and on which `ioctl` can be called.
+/// A device opened for non-blocking writes, with `ioctl` support.
 ///
-/// Not safe for several threads.
+/// Not thread-safe.
 final class DeviceFile {
 
     private static final int WRITE_ONLY = 1;
@@ -82,14 +82,14 @@ final class DeviceFile {
         }
     }
 
-    /// Opens what exists; a pipe only while somebody reads from it.
+    /// Opens an existing file. A pipe can be opened only while it has a reader.
     ///
-    /// @throws IOException with the system's reason
+    /// @throws IOException with the operating system's error message
     static DeviceFile open(Path path) throws IOException {
         Calls calls = CALLS;
         if (calls == null) {
             throw new IOException(
-                    "that needs Linux and native access (--enable-native-access=ALL-UNNAMED)");
+                    "Linux and native access are required (--enable-native-access=ALL-UNNAMED)");
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = arena.allocate(ERRNO_BYTES, ERRNO_BYTES);
@@ -110,7 +110,7 @@ final class DeviceFile {
         }
     }
 
-    /// Calls `ioctl` with the content of a buffer, which then holds the answer.
+    /// Calls `ioctl`. The buffer holds the argument and receives the result.
     void control(long request, ByteBuffer inAndOut) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = arena.allocate(ERRNO_BYTES, ERRNO_BYTES);
@@ -128,7 +128,7 @@ final class DeviceFile {
         }
     }
 
-    /// Writes all of a short text.
+    /// Writes a short string completely.
     void write(String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         try (Arena arena = Arena.ofConfined()) {
@@ -141,7 +141,7 @@ final class DeviceFile {
                 throw failure(calls, errno);
             }
             if (written != bytes.length) {
-                throw new IOException("only a part could be written");
+                throw new IOException("incomplete write");
             }
         } catch (IOException e) {
             throw e;

@@ -15,11 +15,12 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Where the agent publishes until when the server may be writable, and the guards read it.
+/// The file in which the agent publishes, for the lease guard, until when the server may accept
+/// writes.
 ///
-/// Two records of fixed width that are written in turn, each with a checksum: a reader always finds
-/// a whole one, and no write can fail for want of space. It lies in memory, not on a disk that may
-/// hang, and outlives the agent. One writer at a time.
+/// It holds two fixed-width records with checksums, written alternately. A reader therefore always
+/// finds a complete record, and no write can fail for lack of space. The file is in shared memory,
+/// not on a disk that may hang, and outlives the agent. Only one writer is allowed at a time.
 final class GuardFile {
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -30,12 +31,12 @@ final class GuardFile {
     private final RandomAccessFile file;
     private Published last;
 
-    /// What is published.
+    /// One record of the file.
     ///
-    /// @param sequence the higher one counts
-    /// @param generation of the guard that is to stay; older ones end
-    /// @param askAtNanos when the server is asked to stop at once
-    /// @param killAtNanos when whatever is left of it is killed
+    /// @param sequence the record with the higher number is current
+    /// @param generation identifies the current guard; older guards exit
+    /// @param askAtNanos when to request an immediate shutdown
+    /// @param killAtNanos when to kill the remaining server processes
     record Published(
             long sequence, long generation, boolean armed, long askAtNanos, long killAtNanos) {
 
@@ -92,13 +93,15 @@ final class GuardFile {
         this.last = read().orElse(Published.NOTHING);
     }
 
-    /// The file of a data directory, the same for every agent that manages it.
+    /// Returns the file for a data directory. Every agent that manages the directory uses the same
+    /// file.
     static Path of(Path dataDirectory) {
-        Path folder =
+        Path directory =
                 Files.isWritable(SHARED_MEMORY)
                         ? SHARED_MEMORY
                         : Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
-        return folder.resolve("tamada-lease-" + digest(dataDirectory.toAbsolutePath().toString()));
+        return directory.resolve(
+                "tamada-lease-" + digest(dataDirectory.toAbsolutePath().toString()));
     }
 
     private static String digest(String text) {
@@ -112,10 +115,10 @@ final class GuardFile {
         }
     }
 
-    /// Opens it, or makes one in which nothing is armed. What an earlier agent has published stays
-    /// in force.
+    /// Opens the file, or creates a disarmed one. Deadlines published by an earlier agent stay in
+    /// effect.
     ///
-    /// @throws IOException also when it belongs to another user, who could then decide when our
+    /// @throws IOException also if another user owns the file and could thus control when the
     ///   server is killed
     static GuardFile open(Path path) throws IOException {
         try {
@@ -129,10 +132,11 @@ final class GuardFile {
                             && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)
                                     .equals(Files.getOwner(Path.of("/proc/self")));
             if (!ours) {
-                throw new IOException(path + " belongs to another user, or is no file", e);
+                throw new IOException(
+                        path + " is owned by another user or is not a regular file", e);
             }
         }
-        // Unlike a channel it stays open when a thread that writes is interrupted.
+        // Unlike a channel, this stays open when a writing thread is interrupted.
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
         try {
             GuardFile result = new GuardFile(path, file);
@@ -155,14 +159,14 @@ final class GuardFile {
         return last;
     }
 
-    /// Publishes times, or that none are to be kept.
+    /// Publishes the deadlines, or disarms the guard.
     synchronized void write(boolean armed, long askAtNanos, long killAtNanos) throws IOException {
         write(
                 new Published(
                         last.sequence() + 1, last.generation(), armed, askAtNanos, killAtNanos));
     }
 
-    /// Guards of an earlier generation end.
+    /// Makes guards of earlier generations exit.
     synchronized void succeed(long generation) throws IOException {
         write(
                 new Published(
@@ -195,8 +199,7 @@ final class GuardFile {
         return newest;
     }
 
-    /// @param forget whether nobody needs it any more; a guard that still has it open sees its last
-    ///   state
+    /// @param forget whether to delete the file; a guard that still has it open sees its last state
     void close(boolean forget) {
         try {
             if (forget) {
@@ -204,7 +207,7 @@ final class GuardFile {
             }
             file.close();
         } catch (IOException e) {
-            // What was written is in memory that the guard sees.
+            // The guard already sees what was written.
         }
     }
 }

@@ -11,16 +11,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The program that guards: starts it, and waits until it is on duty.
+/// Starts the lease guard process and waits until it is ready.
 final class GuardProcess {
 
     private static final Duration READY_MAX = Duration.ofSeconds(5);
 
     private GuardProcess() {}
 
-    /// Starts a guard; when this returns it is on duty.
+    /// Starts a guard and returns when it is ready.
     ///
-    /// @throws IOException when it can't be started, with the reason
+    /// @throws IOException if it cannot be started
     static Process start(
             Path program, GuardFile file, long generation, Path dataDirectory, String serverProgram)
             throws IOException, InterruptedException {
@@ -33,7 +33,7 @@ final class GuardProcess {
                         dataDirectory.toAbsolutePath().toString(),
                         serverProgram);
         CommandRunner.filter(builder.environment());
-        // Its few lines belong into the agent's log, also when the agent can't write them any more.
+        // Its messages go to the agent's log, even after the agent has died.
         builder.redirectInput(new File("/dev/null")).redirectError(ProcessBuilder.Redirect.INHERIT);
         Process process = builder.start();
         boolean ready = false;
@@ -45,13 +45,12 @@ final class GuardProcess {
             }
         }
         if (!ready) {
-            throw new IOException(program + " ended at once; the log tells why");
+            throw new IOException(program + " exited during startup; see the log for the reason");
         }
         return process;
     }
 
-    /// What it says is read to the end of the line by a thread of its own, which the end of the
-    /// process ends.
+    /// Reads the first output line on a separate thread, which ends when the process exits.
     private static boolean saysReady(Process process, Path program)
             throws IOException, InterruptedException {
         CompletableFuture<String> line = new CompletableFuture<>();
@@ -67,7 +66,7 @@ final class GuardProcess {
         try {
             return line.get(READY_MAX.toMillis(), TimeUnit.MILLISECONDS).equals("ready");
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(program + " did not get ready within " + READY_MAX, e);
+            throw new IOException(program + " did not become ready within " + READY_MAX, e);
         }
     }
 }

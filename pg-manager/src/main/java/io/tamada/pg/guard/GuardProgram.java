@@ -12,20 +12,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The executable file of the lease guard.
+/// The executable of the lease guard.
 ///
-/// @param temporary it was copied out of the jar. Closing deletes the copy, which a running guard
-///   does not need.
+/// @param temporary whether it was extracted from the jar. Closing deletes the copy, which a
+///   running guard does not need.
 record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
 
     private static final String NAME = "lease-guard";
 
-    /// Names the only directory that the program is copied to.
+    /// The system property that selects the directory to extract the executable to.
     private static final String DIRECTORY_PROPERTY = "tamada.native.dir";
 
-    /// The one in the distribution, else on the PATH, else in this jar.
+    /// Searches the distribution, then the PATH, then this jar.
     ///
-    /// @throws IOException when there is none that can run: why, and what to do
+    /// @throws IOException if no usable executable is found; the message includes the remedy
     static GuardProgram find() throws IOException {
         String home = System.getProperty("tamada.home");
         Optional<Path> installed =
@@ -55,7 +55,7 @@ record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
                         .toList();
     }
 
-    /// Copies it into the first directory from which it can run.
+    /// Extracts the executable to the first directory from which it can run.
     static GuardProgram extract(String architecture, List<Path> directories) throws IOException {
         byte[] program = bundled(architecture.equals("amd64") ? "x86_64" : architecture);
         List<String> problems = new ArrayList<>();
@@ -67,7 +67,7 @@ record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
             }
         }
         throw new IOException(
-                "%s can't be run from %s; set -D%s to a writable directory that is not mounted noexec"
+                "cannot run %s from %s; set -D%s to a writable directory that is not mounted noexec"
                         .formatted(NAME, String.join(", ", problems), DIRECTORY_PROPERTY));
     }
 
@@ -84,7 +84,7 @@ record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
     }
 
     private static GuardProgram copy(byte[] program, Path directory) throws IOException {
-        // The new directory is private, so nobody else can replace the file.
+        // The new directory is private, so no other user can replace the file.
         GuardProgram copy =
                 new GuardProgram(
                         Files.createTempDirectory(directory, "tamada-guard").resolve(NAME), true);
@@ -109,7 +109,7 @@ record GuardProgram(Path path, boolean temporary) implements AutoCloseable {
                 Files.deleteIfExists(Objects.requireNonNull(path.getParent()));
             }
         } catch (IOException e) {
-            // A leftover copy must not fail a guard that is on duty.
+            // A leftover copy is no reason to fail a running guard.
         }
     }
 }

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// Linux' interface of a watchdog: `linux/watchdog.h`.
+/// The Linux watchdog interface (`linux/watchdog.h`).
 final class KernelWatchdog implements WatchdogDevice {
 
     private static final long GET_SUPPORT = 0x80285700L;
     private static final long SET_TIMEOUT = 0xC0045706L;
     private static final long GET_TIMEOUT = 0x80045707L;
 
-    /// Options, the firmware's version, a name of 32 bytes.
+    /// Options, firmware version and a 32-byte name.
     private static final int SUPPORT_BYTES = 40;
 
     private static final int CAN_SET_TIMEOUT = 0x0080;
@@ -20,7 +20,7 @@ final class KernelWatchdog implements WatchdogDevice {
     private final DeviceFile file;
     private final int options;
 
-    /// @throws IOException when this is no watchdog; the file is closed then
+    /// @throws IOException if the device is not a watchdog; the file is then closed
     KernelWatchdog(DeviceFile file) throws IOException {
         this.file = file;
         ByteBuffer support = ByteBuffer.allocate(SUPPORT_BYTES).order(ByteOrder.nativeOrder());
@@ -28,7 +28,7 @@ final class KernelWatchdog implements WatchdogDevice {
             file.control(GET_SUPPORT, support);
         } catch (IOException e) {
             file.close();
-            throw new IOException("it is no watchdog: " + e.getMessage(), e);
+            throw new IOException("not a watchdog device: " + e.getMessage(), e);
         }
         options = support.getInt(0);
     }

@@ -10,24 +10,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A tiny process outside the agent that stops PostgreSQL before the lease's edge, when the agent
-/// was killed, is frozen or starved.
+/// Fences PostgreSQL with a small external process that stops the server before the leader lease
+/// expires. This prevents split-brain when the agent is killed, frozen or starved of CPU.
 ///
-/// It is on duty from the agent's start on, and outlives the agent. What an earlier agent has armed
-/// stays armed until this one leads, or knows that nothing here is writable.
+/// The process starts with the agent and outlives it. A guard armed by an earlier agent stays armed
+/// until this agent becomes the leader or confirms that the local server does not accept writes.
 public final class LeaseGuard implements Watchdog {
 
-    /// Whether there is to be one.
+    /// Whether the lease guard is used.
     public enum Mode {
         OFF,
         ON,
-        /// Nobody leads without it.
+        /// The member cannot become the leader without a lease guard.
         REQUIRED
     }
 
     private static final System.Logger LOG = System.getLogger(LeaseGuard.class.getName());
 
-    /// The immediate stop is given half of the guard's time; then follows SIGKILL.
+    /// The immediate shutdown gets half of the guard's margin. SIGKILL follows.
     private static final Duration KILL = LeaseMargins.GUARD.dividedBy(2);
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
@@ -41,8 +41,8 @@ public final class LeaseGuard implements Watchdog {
     private volatile @Nullable GuardFile file;
     private boolean wanted;
     private boolean armed;
-    private boolean edgeIsKnown;
-    private long edgeNanos;
+    private boolean expiryIsKnown;
+    private long expiryNanos;
 
     private volatile String problem = "";
     private volatile @Nullable Process process;
@@ -56,11 +56,10 @@ public final class LeaseGuard implements Watchdog {
         this.time = time;
     }
 
-    /// Puts a guard on duty, or takes off duty what an earlier agent has left, where there is to be
-    /// none.
+    /// Starts the lease guard. With [Mode#OFF], stops a guard left by an earlier agent instead.
     ///
-    /// @param dataDirectory of the server; need not exist yet
-    /// @param serverProgram the name of PostgreSQL's server program
+    /// @param dataDirectory the server's data directory; it need not exist yet
+    /// @param serverProgram the name of the PostgreSQL server executable
     public static LeaseGuard start(
             Mode mode, Path dataDirectory, String serverProgram, TimeSource time)
             throws InterruptedException {
@@ -68,12 +67,12 @@ public final class LeaseGuard implements Watchdog {
         if (mode == Mode.OFF) {
             guard.open();
         } else {
-            var _ = guard.isOnDuty();
+            var _ = guard.ensureRunning();
         }
         return guard;
     }
 
-    /// Whether its program can be found.
+    /// Whether the lease guard executable can be found.
     public static boolean isInstalled() {
         try (GuardProgram _ = GuardProgram.find()) {
             return true;
@@ -96,21 +95,21 @@ public final class LeaseGuard implements Watchdog {
                 left.close(false);
             }
         } catch (IOException e) {
-            complain("what it has to know can't be published: " + e.getMessage());
+            warn("could not write its state file: " + e.getMessage());
         }
     }
 
     // ---- the process
 
-    /// Starts one if there is none.
-    private boolean isOnDuty() throws InterruptedException {
+    /// Starts a guard process unless one is running.
+    private boolean ensureRunning() throws InterruptedException {
         synchronized (starting) {
             Process now = process;
             if (now != null && now.isAlive()) {
                 return true;
             }
             if (file == null && !closed) {
-                // There was no room for it, for instance.
+                // An earlier attempt failed, for example for lack of space.
                 open();
             }
             GuardFile published = file;
@@ -118,8 +117,9 @@ public final class LeaseGuard implements Watchdog {
                 return false;
             }
             if (!SystemTime.countsSuspend()) {
-                complain(
-                        "its clock can't be read without native access (--enable-native-access=ALL-UNNAMED)");
+                warn(
+                        "reading its clock requires native access "
+                                + "(--enable-native-access=ALL-UNNAMED)");
                 return false;
             }
             try (GuardProgram program = GuardProgram.find()) {
@@ -131,7 +131,7 @@ public final class LeaseGuard implements Watchdog {
                                 generation,
                                 dataDirectory,
                                 serverProgram);
-                // The new one is on duty; now the old one may go.
+                // The new guard is ready, so the old one may exit.
                 published.succeed(generation);
                 process = started;
                 startedNanos = generation;
@@ -139,18 +139,18 @@ public final class LeaseGuard implements Watchdog {
                 problem = "";
                 return true;
             } catch (IOException e) {
-                complain(String.valueOf(e.getMessage()));
+                warn(String.valueOf(e.getMessage()));
                 return false;
             }
         }
     }
 
-    /// It ended, though nobody told it to.
+    /// Restarts a guard that exited unexpectedly.
     private void replace() {
         if (closed) {
             return;
         }
-        LOG.log(System.Logger.Level.WARNING, "The lease guard has ended: starting another one");
+        LOG.log(System.Logger.Level.WARNING, "The lease guard exited unexpectedly: restarting it");
         Thread.ofVirtual()
                 .name("lease-guard-restart")
                 .start(() -> {
@@ -158,14 +158,14 @@ public final class LeaseGuard implements Watchdog {
                         if (time.nanos() - startedNanos < RESTART_PAUSE.toNanos()) {
                             Thread.sleep(RESTART_PAUSE);
                         }
-                        var _ = isOnDuty();
+                        var _ = ensureRunning();
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 });
     }
 
-    private void complain(String reason) {
+    private void warn(String reason) {
         if (reason.equals(problem)) {
             return;
         }
@@ -174,13 +174,14 @@ public final class LeaseGuard implements Watchdog {
                 System.Logger.Level.WARNING,
                 "No lease guard: "
                         + reason
-                        + ". Nothing stops PostgreSQL when this agent is killed or frozen"
+                        + ". PostgreSQL will not be fenced if this agent is killed or frozen"
                         + (mode == Mode.REQUIRED
-                                ? ", so this member will not lead (lease_guard: required)"
+                                ? ", so this member cannot become the leader (lease_guard: required)"
                                 : ""));
     }
 
-    // ---- what the engine tells
+    // ---- calls from the engine
+    // -------------------------------------------------------------------
 
     @Override
     public boolean activate(Duration ttl, Duration loopWait) {
@@ -188,16 +189,16 @@ public final class LeaseGuard implements Watchdog {
             return true;
         }
         synchronized (this) {
-            boolean leads = edgeIsKnown && edgeNanos - time.nanos() > 0;
+            boolean leads = expiryIsKnown && expiryNanos - time.nanos() > 0;
             if (!armed && leads) {
                 armed = true;
                 publish();
             }
-            // Else there is nothing to wait for before the lease is granted.
+            // Otherwise it is armed when the lease is granted.
             wanted = true;
         }
         try {
-            return isOnDuty() || mode != Mode.REQUIRED;
+            return ensureRunning() || mode != Mode.REQUIRED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return mode != Mode.REQUIRED;
@@ -205,9 +206,9 @@ public final class LeaseGuard implements Watchdog {
     }
 
     @Override
-    public synchronized void keepAlive(long edge) {
-        edgeNanos = edge;
-        edgeIsKnown = true;
+    public synchronized void keepAlive(long expiry) {
+        expiryNanos = expiry;
+        expiryIsKnown = true;
         armed = armed || wanted;
         if (armed) {
             publish();
@@ -227,11 +228,11 @@ public final class LeaseGuard implements Watchdog {
         }
         try {
             published.write(
-                    true, edgeNanos - LeaseMargins.GUARD.toNanos(), edgeNanos - KILL.toNanos());
+                    true, expiryNanos - LeaseMargins.GUARD.toNanos(), expiryNanos - KILL.toNanos());
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The lease guard can''t be told of the renewed lease: {0}",
+                    "Could not pass the lease renewal to the lease guard: {0}",
                     e.getMessage());
         }
     }
@@ -249,7 +250,7 @@ public final class LeaseGuard implements Watchdog {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The lease guard can''t be told to stand down, and is ended: {0}",
+                    "Could not disarm the lease guard, killing it: {0}",
                     e.getMessage());
             Process now = process;
             if (now != null) {
@@ -270,7 +271,8 @@ public final class LeaseGuard implements Watchdog {
         return now != null && now.isAlive();
     }
 
-    /// An armed guard stays on duty, and stops the server when the lease expires.
+    /// Releases this object's resources. An armed guard keeps running and stops the server when the
+    /// lease expires.
     @Override
     public synchronized void close() {
         closed = true;

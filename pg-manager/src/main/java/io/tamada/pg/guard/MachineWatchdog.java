@@ -8,18 +8,20 @@ import java.nio.file.Files;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The watchdog device of the machine, which resets it when a leader doesn't renew its lease.
+/// Fences the host with a watchdog device, which resets the host if the leader does not renew its
+/// lease.
 ///
-/// It is told to count anew as long as the agent leads and turns, and never so that it would fire
-/// after the lease's edge: where the store answers late or not at all, its time is made shorter.
+/// The timer is restarted while the agent is the leader and its HA loop is running, but never so
+/// that it would fire after the lease expires. If the DCS responds late or not at all, the timeout
+/// is shortened.
 public final class MachineWatchdog implements Watchdog {
 
     private static final System.Logger LOG = System.getLogger(MachineWatchdog.class.getName());
 
-    /// What the kernel's interface takes.
+    /// The maximum that the kernel interface accepts.
     private static final int TIMEOUT_MAX = 65_534;
 
-    /// How long a device that exists and could not be used is thought to be unusable.
+    /// How long an existing device is considered unusable after a failure.
     private static final Duration UNUSABLE = Duration.ofSeconds(60);
 
     private final TimeSource time;
@@ -31,8 +33,8 @@ public final class MachineWatchdog implements Watchdog {
     private Duration loopWait = Duration.ZERO;
     private int counting;
     private boolean tooLong;
-    private boolean edgeIsKnown;
-    private long edgeNanos;
+    private boolean expiryIsKnown;
+    private long expiryNanos;
     private boolean failed;
     private long failedAtNanos;
     private String problem = "";
@@ -43,7 +45,7 @@ public final class MachineWatchdog implements Watchdog {
         this.time = time;
     }
 
-    /// Other settings; a watchdog that is armed takes them with the next keepalive.
+    /// Replaces the settings. An armed watchdog applies them at the next keepalive.
     public synchronized void reload(WatchdogSettings changed) {
         settings = changed;
         failed = false;
@@ -68,20 +70,25 @@ public final class MachineWatchdog implements Watchdog {
             device = opened;
             counting = 0;
             prepare(opened, wanted);
-            // Armed for a promotion that comes with a lease, or for one that is held already.
-            boolean leads = edgeIsKnown && edgeNanos - time.nanos() > 0;
-            feed(opened, leads ? (int) Math.min(wanted, room()) : wanted);
+            // Armed either for a promotion that will acquire the lease, or for a lease already
+            // held.
+            boolean leads = expiryIsKnown && expiryNanos - time.nanos() > 0;
+            feed(opened, leads ? (int) Math.min(wanted, secondsLeft()) : wanted);
             failed = false;
             problem = "";
             LOG.log(
                     System.Logger.Level.INFO,
-                    "The watchdog " + settings.device() + " is armed, with " + counting + " s");
+                    "Armed watchdog "
+                            + settings.device()
+                            + " with a timeout of "
+                            + counting
+                            + " s");
         } catch (IOException e) {
-            give(String.valueOf(e.getMessage()));
+            giveUp(String.valueOf(e.getMessage()));
         }
     }
 
-    /// How many seconds it is to have.
+    /// Returns the required timeout in seconds.
     private int wanted() throws IOException {
         Duration timeout = settings.timeout(ttl);
         if (timeout.toSeconds() < 1 || timeout.compareTo(loopWait) < 0) {
@@ -90,7 +97,7 @@ public final class MachineWatchdog implements Watchdog {
                             + ttl.toSeconds()
                             + " and watchdog.safety_margin "
                             + settings.safetyMarginSeconds()
-                            + " it would fire after "
+                            + " its timeout would be "
                             + timeout.toSeconds()
                             + " s, which is less than loop_wait "
                             + loopWait.toSeconds());
@@ -105,25 +112,25 @@ public final class MachineWatchdog implements Watchdog {
         counting = opened.timeout();
         if (counting < Math.max(1, loopWait.toSeconds())) {
             throw new IOException(
-                    "it fires after " + counting + " s, which is less than loop_wait");
+                    "its timeout is " + counting + " s, which is less than loop_wait");
         }
         tooLong = counting > wanted;
         if (tooLong) {
             String text =
-                    "it fires after "
+                    "its timeout is "
                             + counting
-                            + " s and not after "
+                            + " s instead of "
                             + wanted
-                            + " s, which is later than the lease allows";
+                            + " s, which is longer than the leader lease allows";
             if (settings.mode() == Mode.REQUIRED) {
                 throw new IOException(text);
             }
-            LOG.log(System.Logger.Level.WARNING, "The watchdog {0}: {1}", settings.device(), text);
+            LOG.log(System.Logger.Level.WARNING, "Watchdog {0}: {1}", settings.device(), text);
         }
     }
 
-    /// Gives it up, for a reason.
-    private void give(String reason) {
+    /// Disarms the device and marks it as unusable.
+    private void giveUp(String reason) {
         disarm();
         failed = true;
         failedAtNanos = time.nanos();
@@ -134,12 +141,12 @@ public final class MachineWatchdog implements Watchdog {
         boolean required = settings.mode() == Mode.REQUIRED;
         LOG.log(
                 required ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
-                "No watchdog "
+                "Cannot use watchdog "
                         + settings.device()
                         + ": "
                         + reason
                         + (required
-                                ? ". This member will not lead without it (watchdog.mode: required)"
+                                ? ". This member cannot become the leader without it (watchdog.mode: required)"
                                 : ""));
     }
 
@@ -148,41 +155,41 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     @Override
-    public synchronized void keepAlive(long edge) {
-        edgeNanos = edge;
-        edgeIsKnown = true;
+    public synchronized void keepAlive(long expiry) {
+        expiryNanos = expiry;
+        expiryIsKnown = true;
         if (device == null) {
             return;
         }
         if (!settings.equals(inUse)) {
             takeSettings();
         }
-        beginAnew();
+        restartTimer();
     }
 
     @Override
     public synchronized void engineTurns() {
-        if (edgeIsKnown) {
-            beginAnew();
+        if (expiryIsKnown) {
+            restartTimer();
         }
     }
 
-    private void beginAnew() {
+    private void restartTimer() {
         WatchdogDevice armed = device;
         if (armed != null) {
             int wanted;
             try {
                 wanted = wanted();
             } catch (IOException e) {
-                give(String.valueOf(e.getMessage()));
+                giveUp(String.valueOf(e.getMessage()));
                 return;
             }
             try {
-                feed(armed, (int) Math.min(wanted, room()));
+                feed(armed, (int) Math.min(wanted, secondsLeft()));
             } catch (IOException e) {
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "The watchdog {0} can''t be told that the lease was renewed: {1}",
+                        "Could not send a keepalive to watchdog {0}: {1}",
                         inUse.device(),
                         e.getMessage());
             }
@@ -201,12 +208,12 @@ public final class MachineWatchdog implements Watchdog {
         }
     }
 
-    /// Whole seconds until the edge.
-    private long room() {
-        return (edgeNanos - time.nanos()) / 1_000_000_000L;
+    /// Returns the whole seconds until the lease expires.
+    private long secondsLeft() {
+        return (expiryNanos - time.nanos()) / 1_000_000_000L;
     }
 
-    /// Lets it count anew, unless that would be beyond the edge of the lease that is held.
+    /// Restarts the timer, unless it would then fire after the lease expires.
     private void feed(WatchdogDevice armed, int due) throws IOException {
         if (due < 1) {
             return;
@@ -237,14 +244,14 @@ public final class MachineWatchdog implements Watchdog {
             if (!armed.disarm()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "The watchdog {0} can''t be disarmed: the machine is reset unless something"
-                                + " else takes it over",
+                        "Watchdog {0} cannot be disarmed: the host will be reset unless "
+                                + "another process takes over the device",
                         inUse.device());
             }
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The watchdog {0} was not disarmed: {1}",
+                    "Could not disarm watchdog {0}: {1}",
                     inUse.device(),
                     e.getMessage());
         }

@@ -2,15 +2,15 @@ package io.tamada.pg.guard;
 
 import java.io.IOException;
 
-/// Writes in a file or a pipe what a kernel's watchdog would be told: `Ctimeout=N` and a line end,
-/// `1` for a keepalive, `V` before it is closed.
+/// Writes watchdog commands to a file or pipe: `Ctimeout=N` and a newline, `1` for a keepalive, and
+/// `V` before closing.
 final class TestingWatchdog implements WatchdogDevice {
 
-    /// What a kernel's watchdog has when nobody has said anything.
-    private static final int UNTOLD = 60;
+    /// The default timeout of a kernel watchdog.
+    private static final int DEFAULT_TIMEOUT = 60;
 
     private final DeviceFile file;
-    private int timeout = UNTOLD;
+    private int timeout = DEFAULT_TIMEOUT;
 
     TestingWatchdog(DeviceFile file) {
         this.file = file;

@@ -3,10 +3,10 @@ package io.tamada.pg.guard;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// An open watchdog: it counts from the moment it is opened, and from each keepalive anew.
+/// An open watchdog device. Its timer starts when it is opened and restarts at each keepalive.
 interface WatchdogDevice {
 
-    /// @throws IOException when the watchdog can't be had, with the reason
+    /// @throws IOException if the device cannot be used
     static WatchdogDevice open(WatchdogSettings.Driver driver, Path device) throws IOException {
         DeviceFile file = DeviceFile.open(device);
         return switch (driver) {
@@ -15,23 +15,23 @@ interface WatchdogDevice {
         };
     }
 
-    /// Whether it can be told when to fire.
+    /// Whether the timeout can be changed.
     boolean canSetTimeout();
 
-    /// Sets after how many seconds it fires, or the nearest that the device is able to.
+    /// Sets the timeout in seconds, or the nearest value that the device supports.
     void setTimeout(int seconds) throws IOException;
 
-    /// After how many seconds it fires.
+    /// Returns the timeout in seconds.
     int timeout() throws IOException;
 
-    /// It counts anew.
+    /// Restarts the timer.
     void keepAlive() throws IOException;
 
-    /// Stops it and closes the device.
+    /// Stops the timer and closes the device.
     ///
-    /// @return false when this device goes on counting, since nothing stops it
+    /// @return false if the device cannot be stopped and its timer keeps running
     boolean disarm() throws IOException;
 
-    /// Closes the device and lets it count on.
+    /// Closes the device and leaves its timer running.
     void abandon();
 }

@@ -7,29 +7,31 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The section `watchdog` of the configuration.
+/// The `watchdog` section of the configuration.
 ///
-/// @param safetyMarginSeconds how long before the lease ends the watchdog fires; -1: half the ttl
+/// @param safetyMarginSeconds how long before lease expiry the watchdog fires; -1 for half of `ttl`
 public record WatchdogSettings(Mode mode, Driver driver, Path device, long safetyMarginSeconds) {
 
     /// Whether a watchdog is used.
     public enum Mode {
         OFF,
-        /// Where it can be had.
+        /// Use the watchdog if it is available.
         AUTOMATIC,
-        /// Nobody leads without it.
+        /// The member cannot become the leader without a watchdog.
         REQUIRED
     }
 
-    /// What is on the other side of the device.
+    /// The type of the device.
     public enum Driver {
-        /// The kernel's watchdog.
+        /// A Linux kernel watchdog.
         LINUX,
-        /// A file or pipe that gets in writing what a kernel would be told.
+        /// A file or pipe that receives the watchdog commands as text, for tests.
         TESTING
     }
 
-    /// @throws IllegalArgumentException for a driver that there isn't
+    /// Parses the `watchdog` section.
+    ///
+    /// @throws IllegalArgumentException if the driver is unknown
     public static WatchdogSettings of(ConfigDocument section) {
         return new WatchdogSettings(
                 mode(section.at("mode")),
@@ -61,7 +63,8 @@ public record WatchdogSettings(Mode mode, Driver driver, Path device, long safet
         return value == null ? whenAbsent : value.toString();
     }
 
-    /// How long after its last keepalive the watchdog is to fire; may be too short to be of use.
+    /// Returns the time from the last keepalive until the watchdog fires. It may be too short to be
+    /// usable.
     Duration timeout(Duration ttl) {
         return safetyMarginSeconds < 0
                 ? Duration.ofSeconds(ttl.toSeconds() / 2)

@@ -1,4 +1,5 @@
-/// What stops the server or the machine when the agent can't: the lease guard, and `/dev/watchdog`.
+/// Fencing that works without the agent: the lease guard stops PostgreSQL, and `/dev/watchdog`
+/// resets the host.
 @NullMarked
 package io.tamada.pg.guard;
 

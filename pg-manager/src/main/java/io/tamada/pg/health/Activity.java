@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// How much a set of processes has worked between two samples.
+/// A sample of the CPU and I/O counters of a set of processes.
 final class Activity {
 
     /// Polling and logging stay below these rates.
@@ -26,8 +26,8 @@ final class Activity {
         return atNanos;
     }
 
-    /// Whether they have read or written since, or one of them waits for a disk. Without I/O
-    /// counters the processor time decides.
+    /// Whether the processes did I/O since the earlier sample, or one is waiting for a disk. Uses
+    /// CPU time if there are no I/O counters.
     boolean usedDiskSince(Activity before) {
         return usage.values().stream().anyMatch(Usage::waitsForDisk)
                 || rate(before, Usage::bytes) >= BYTES_PER_SECOND

@@ -18,13 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether a running server accepts new connections, and if not, whose fault that is. The
-/// kept session can't show it: it outlives a hung postmaster and a changed password.
+/// Checks whether a running server accepts new connections, and classifies failures. The persistent
+/// session cannot show this, because it survives a hung postmaster and a password change.
 ///
-/// One attempt is in flight at a time, in the background.
+/// One attempt runs at a time, in the background.
 final class ConnectionCheck {
 
-    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
 
     private final TimeSource time;
@@ -34,7 +34,7 @@ final class ConnectionCheck {
     private long attemptNanos;
     private @Nullable Finding finding;
 
-    /// The server when the last attempt failed; null after a success.
+    /// The server's state at the last failed attempt; null after a success.
     private volatile @Nullable Sample lastFailure;
 
     private record Finding(Cause cause, String detail, long sinceNanos) {}
@@ -61,22 +61,25 @@ final class ConnectionCheck {
                         Duration.ofNanos(time.nanos() - known.sinceNanos()));
     }
 
-    /// No server runs that should accept connections.
+    /// Resets the check when no server should be accepting connections.
     synchronized void forget() {
         postmaster = null;
         finding = null;
         lastFailure = null;
     }
 
-    /// Starts an attempt if one is due: five times per `primary_start_timeout`, and sooner when
-    /// something looks wrong.
+    /// Starts an attempt if one is due: five times per `primary_start_timeout`, and more often when
+    /// a failure is suspected.
     synchronized void check(
-            PostgresInstance site, OsProcess server, ClusterSettings cluster, boolean suspected) {
+            PostgresInstance instance,
+            OsProcess server,
+            ClusterSettings cluster,
+            boolean suspected) {
         long now = time.nanos();
         if (!server.equals(postmaster)) {
             forget();
             postmaster = server;
-            attemptNanos = suspected ? now - AGAIN.toNanos() : now;
+            attemptNanos = suspected ? now - RETRY_DELAY.toNanos() : now;
         }
         Duration limit =
                 cluster.primaryStartTimeout().isZero()
@@ -84,22 +87,23 @@ final class ConnectionCheck {
                         : cluster.primaryStartTimeout();
         long interval =
                 suspected || lastFailure != null
-                        ? AGAIN.toNanos()
-                        : Math.clamp(limit.toNanos() / 5, AGAIN.toNanos(), INTERVAL_MAX.toNanos());
+                        ? RETRY_DELAY.toNanos()
+                        : Math.clamp(
+                                limit.toNanos() / 5, RETRY_DELAY.toNanos(), INTERVAL_MAX.toNanos());
         if (!running && now - attemptNanos >= interval) {
             running = true;
             attemptNanos = now;
-            Thread.ofVirtual().name("connection-check").start(() -> attempt(site, server, now));
+            Thread.ofVirtual().name("connection-check").start(() -> attempt(instance, server, now));
         }
     }
 
-    private void attempt(PostgresInstance site, OsProcess server, long begun) {
+    private void attempt(PostgresInstance instance, OsProcess server, long begun) {
         Finding found = null;
-        try (Connection _ = Sql.open(site.local())) {
+        try (Connection _ = Sql.open(instance.local())) {
             lastFailure = null;
-            site.sql.releaseWalSender();
+            instance.sql.releaseWalSender();
         } catch (SQLException e) {
-            List<OsProcess> processes = ServerProcesses.all(site);
+            List<OsProcess> processes = ServerProcesses.all(instance);
             Sample before = lastFailure;
             Sample now =
                     new Sample(
@@ -108,7 +112,7 @@ final class ConnectionCheck {
                             new Activity(processes, time.nanos()),
                             Usage.switches(server));
             lastFailure = now;
-            Cause cause = cause(site, server, e, before, now);
+            Cause cause = cause(instance, server, e, before, now);
             if (cause != null) {
                 found =
                         new Finding(
@@ -133,20 +137,20 @@ final class ConnectionCheck {
             if (before != null && found != null && before.cause() == found.cause()) {
                 return;
             }
-            // Another cause has a timeout of its own.
+            // A different cause restarts the timeout.
             finding =
                     before != null && found != null
                             ? new Finding(found.cause(), found.detail(), attemptNanos)
                             : found;
         }
-        changes.tell();
+        changes.notifyListeners();
     }
 
-    /// Only positive evidence blames the server.
+    /// Attributes a failure to the server only on positive evidence.
     ///
-    /// @return null when it takes another attempt to tell
+    /// @return null if another attempt is needed to decide
     private static @Nullable Cause cause(
-            PostgresInstance site,
+            PostgresInstance instance,
             OsProcess server,
             SQLException e,
             @Nullable Sample before,
@@ -161,7 +165,7 @@ final class ConnectionCheck {
         if (state.startsWith("53") || String.valueOf(e.getMessage()).contains("could not fork")) {
             return Cause.OVERLOADED;
         }
-        // System, configuration file and internal errors end every login alike.
+        // System, configuration file and internal errors affect every login.
         boolean broken = state.startsWith("58") || state.startsWith("F0") || state.startsWith("XX");
         if (!broken && !isUnanswered(e)) {
             return Cause.LOGIN_REFUSED;
@@ -182,7 +186,7 @@ final class ConnectionCheck {
                 now.processes().stream()
                         .anyMatch(p ->
                                 !before.processes().contains(p) && ServerProcesses.isSession(p));
-        if (othersConnect || (!broken && answersOverTcp(site))) {
+        if (othersConnect || (!broken && answersOverTcp(instance))) {
             return Cause.MONITORING_FAILS;
         }
         return !broken
@@ -192,7 +196,8 @@ final class ConnectionCheck {
                 : Cause.NOT_ACCEPTING;
     }
 
-    /// The connection timed out, was refused by the kernel, or ended without a word.
+    /// Whether the connection timed out, was refused by the kernel, or was closed without a
+    /// response.
     private static boolean isUnanswered(SQLException e) {
         return e.getCause() instanceof SocketTimeoutException
                 || e.getCause() instanceof SocketException
@@ -200,14 +205,18 @@ final class ConnectionCheck {
                 || String.valueOf(e.getMessage()).contains("timed out");
     }
 
-    /// A socket file that was deleted keeps out the agent, but not the clients.
-    private static boolean answersOverTcp(PostgresInstance site) {
-        ServerAddress address = site.localAddress(false);
-        if (address.equals(site.local().address())) {
+    /// A deleted socket file blocks the agent, but not TCP clients.
+    private static boolean answersOverTcp(PostgresInstance instance) {
+        ServerAddress address = instance.localAddress(false);
+        if (address.equals(instance.local().address())) {
             return false;
         }
         try (Connection _ =
-                Sql.open(site.target(address, site.settings.superuser, site.settings.database))) {
+                Sql.open(
+                        instance.target(
+                                address,
+                                instance.settings.superuser,
+                                instance.settings.database))) {
             return true;
         } catch (SQLException e) {
             return !isUnanswered(e);

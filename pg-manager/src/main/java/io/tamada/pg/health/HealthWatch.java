@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers the [ServerHealth] after each look.
+/// Updates the [ServerHealth] after each probe.
 public final class HealthWatch {
 
     private final TimeSource time;
     private final ServerRuntimeState memory;
-    private final MissingWalDetector supply;
-    private final Supplier<PostgresInstance> site;
+    private final MissingWalDetector walDetector;
+    private final Supplier<PostgresInstance> instance;
     private final ConnectionCheck connections;
     private volatile @Nullable PostgresTask task;
     private volatile @Nullable ProgressMeter meter;
@@ -30,13 +30,13 @@ public final class HealthWatch {
     public HealthWatch(
             TimeSource time,
             ServerRuntimeState memory,
-            MissingWalDetector supply,
+            MissingWalDetector walDetector,
             Changes changes,
-            Supplier<PostgresInstance> site) {
+            Supplier<PostgresInstance> instance) {
         this.time = time;
         this.memory = memory;
-        this.supply = supply;
-        this.site = site;
+        this.walDetector = walDetector;
+        this.instance = instance;
         connections = new ConnectionCheck(time, changes);
     }
 
@@ -65,12 +65,12 @@ public final class HealthWatch {
                 new ServerHealth(
                         connectionFailure(seen),
                         progress(seen),
-                        supply.error(),
-                        supply.isDelayed());
+                        walDetector.error(),
+                        walDetector.isDelayed());
     }
 
     private ServerHealth.@Nullable ConnectionFailure connectionFailure(LocalPostgres seen) {
-        PostgresInstance now = site.get();
+        PostgresInstance now = instance.get();
         boolean unresponsive = seen instanceof LocalPostgres.Unresponsive;
         Postmaster.Running server =
                 unresponsive || seen.running() != null ? now.postmaster.find() : null;
@@ -101,14 +101,14 @@ public final class HealthWatch {
             current = ProgressMeter.ofWork(time, this::workers);
             meter = current;
         }
-        List<String> programs = List.copyOf(site.get().runner.running().values());
+        List<String> programs = List.copyOf(instance.get().runner.running().values());
         return new ServerHealth.Progress(
                 programs.isEmpty() ? "PostgreSQL" : programs.getFirst(), current.stalled());
     }
 
-    /// Sessions and WAL senders are left out: they may be busy while the work stands still.
+    /// Sessions and WAL senders are excluded: they may be busy while the task is stalled.
     private List<OsProcess> workers() {
-        PostgresInstance now = site.get();
+        PostgresInstance now = instance.get();
         List<OsProcess> workers =
                 new ArrayList<>(
                         ServerProcesses.withDescendants(

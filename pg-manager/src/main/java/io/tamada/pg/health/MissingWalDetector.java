@@ -22,19 +22,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out why a standby receives no WAL, above all whether the WAL that it needs next is gone at
-/// its source.
+/// Diagnoses why a standby receives no WAL, in particular whether the source has removed the next
+/// segment.
 ///
-/// The server reports it only in its log. So when it has stayed at one WAL file for a while, and
-/// has nothing left to replay from its own disk, its source is asked for that file.
+/// The server reports this only in its log. So if it stays at one segment for some time and has no
+/// local WAL left to replay, the detector requests that segment from the source.
 public final class MissingWalDetector {
 
     private static final Duration STALL = Duration.ofSeconds(5);
 
-    /// A server whose position is not known may be busy with a file for some time.
+    /// A server whose position is unknown may need a long time to replay one segment.
     private static final Duration LONG_STALL = Duration.ofMinutes(1);
 
-    private static final Duration AGAIN = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
     private final TimeSource time;
@@ -47,10 +47,10 @@ public final class MissingWalDetector {
     private @Nullable String error;
     private boolean delayed;
 
-    /// Where the WAL should come from.
+    /// The expected source of the WAL.
     ///
-    /// @param archive the server looks in an archive as well
-    /// @param position how far it has got; null when it can't tell yet
+    /// @param archive whether the server also restores from an archive
+    /// @param position the server's WAL position; null if not known yet
     public record Source(
             Upstream upstream, ServerAddress address, boolean archive, @Nullable Lsn position) {
 
@@ -62,9 +62,9 @@ public final class MissingWalDetector {
         }
     }
 
-    /// What a recovering server's title says that it does.
+    /// The recovery progress shown in the title of the startup process.
     ///
-    /// @param waits it has not got that file yet
+    /// @param waits whether the process is still waiting for the file
     public record Progress(boolean waits, String file) {
 
         private static final Pattern TITLE =
@@ -76,9 +76,9 @@ public final class MissingWalDetector {
         }
     }
 
-    /// @param gone the server needs the file from its source, and the source has removed it
-    /// @param delayed the server holds back WAL that it has
-    /// @param error why it can't stream; null when that is not known
+    /// @param gone whether the server needs a segment that its source has removed
+    /// @param delayed whether the server is delaying the replay of WAL that it has
+    /// @param error why it cannot stream; null if unknown
     public record Diagnosis(boolean gone, boolean delayed, @Nullable String error) {}
 
     private record Wait(String file, Source source, long sinceNanos) {}
@@ -90,7 +90,7 @@ public final class MissingWalDetector {
         this.changes = changes;
     }
 
-    /// What is known to be missing.
+    /// Returns the missing WAL; null if none is known to be missing.
     public synchronized @Nullable MissingWal missing() {
         Finding known = finding;
         return known == null
@@ -101,35 +101,35 @@ public final class MissingWalDetector {
                         Duration.ofNanos(time.nanos() - known.sinceNanos()));
     }
 
-    /// WAL arrives, or there is nobody to bring any.
-    synchronized void isFine() {
+    /// Resets the detector when WAL is arriving or there is no source.
+    synchronized void reset() {
         wait = null;
         finding = null;
         error = null;
         delayed = false;
     }
 
-    /// Why the standby can't stream; null when that is not known.
+    /// Returns why the standby cannot stream; null if unknown.
     synchronized @Nullable String error() {
         return error;
     }
 
-    /// Whether it holds back WAL that it has.
+    /// Whether the standby is delaying the replay of WAL that it has.
     synchronized boolean isDelayed() {
         return delayed;
     }
 
-    /// The server recovers, and doesn't stream.
-    void isDry(PostgresInstance site, OsProcess postmaster, Source source) {
+    /// Called when the server is in recovery and not streaming.
+    void notStreaming(PostgresInstance instance, OsProcess postmaster, Source source) {
         OsProcess process = startup(postmaster);
         Progress progress = process == null ? null : Progress.of(process.title());
-        // While a command restores a file nothing is known yet.
+        // No diagnosis is possible while restore_command is running.
         if (process == null || progress == null) {
             return;
         }
         if (!process.children().isEmpty()) {
             synchronized (this) {
-                error = Objects.requireNonNullElse(error, "restore_command has not ended");
+                error = Objects.requireNonNullElse(error, "restore_command is still running");
             }
             return;
         }
@@ -137,7 +137,7 @@ public final class MissingWalDetector {
         if (due != null) {
             Thread.ofVirtual()
                     .name("wal-supply")
-                    .start(() -> answered(due, examine(site, due.source(), due.file())));
+                    .start(() -> answered(due, examine(instance, due.source(), due.file())));
         }
     }
 
@@ -154,25 +154,25 @@ public final class MissingWalDetector {
         return known;
     }
 
-    /// The wait that the source has to be asked about now; null when there is time.
+    /// Returns the wait to investigate at the source now; null if no check is due.
     private synchronized @Nullable Wait due(Progress progress, Source source) {
         long now = time.nanos();
         Wait known = wait;
         int order = known == null ? 1 : progress.file().compareTo(known.file());
         if (known == null || order > 0 || !known.source().equals(source)) {
             finding = null;
-            askedNanos = now - AGAIN.toNanos();
+            askedNanos = now - RETRY_DELAY.toNanos();
             wait = new Wait(progress.file(), source, now);
             return null;
         }
-        // A record that goes on in the next file is read from its beginning with each attempt.
+        // A record that continues in the next segment is reread from its start on each attempt.
         if (order < 0) {
             return null;
         }
         Duration stall = progress.waits() || source.position() != null ? STALL : LONG_STALL;
         if (asking
                 || now - known.sinceNanos() < stall.toNanos()
-                || now - askedNanos < AGAIN.toNanos()) {
+                || now - askedNanos < RETRY_DELAY.toNanos()) {
             return null;
         }
         asking = true;
@@ -194,29 +194,30 @@ public final class MissingWalDetector {
             finding =
                     gone
                             ? new Finding(
-                                    "the WAL file that comes next, %s, is gone on %s"
+                                    "the next required WAL segment %s has been removed from %s"
                                             .formatted(about.file(), about.source()),
                                     about.source().archive(),
                                     time.nanos())
                             : null;
         }
-        changes.tell();
+        changes.notifyListeners();
     }
 
-    public static Diagnosis examine(PostgresInstance site, Source source, String file) {
+    public static Diagnosis examine(PostgresInstance instance, Source source, String file) {
         try {
-            ControlFile.Read control = site.control.readAll(ANSWER);
+            ControlFile.Read control = instance.control.readAll(ANSWER);
             WalSegment segment =
                     control == null ? null : WalSegment.parse(file, control.segmentSize());
-            if (segment == null || LocalWal.hasMoreToReplay(site, segment)) {
-                return new Diagnosis(false, LocalWal.holdsBack(site), null);
+            if (segment == null || LocalWal.hasMoreToReplay(instance, segment)) {
+                return new Diagnosis(false, LocalWal.holdsBack(instance), null);
             }
             try (Connection connection =
-                    Sql.open(SourceCheck.replication(site, source.address()))) {
+                    Sql.open(SourceCheck.replication(instance, source.address()))) {
                 var _ = WalStream.read(connection, segment.timeline(), segment.start(), 1);
             }
-            // The source serves the file, so the obstacle is the slot or on this side.
-            return new Diagnosis(false, false, ServerLog.lastReplicationError(site.serverLog()));
+            // The source has the segment, so the problem is the slot or is local.
+            return new Diagnosis(
+                    false, false, ServerLog.lastReplicationError(instance.serverLog()));
         } catch (SQLException e) {
             return new Diagnosis(WalStream.isGone(e), false, Sql.problem(e));
         } catch (InterruptedException e) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/// Measures for how long some processes have made no progress. It reads their counters at most once
-/// a second, and not in the first second, so that short work costs nothing.
+/// Measures how long a set of processes has made no progress. Reads their counters at most once per
+/// second and not in the first second, so short tasks have no overhead.
 public final class ProgressMeter {
 
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
@@ -30,12 +30,12 @@ public final class ProgressMeter {
         last = new Activity(List.of(), progressNanos);
     }
 
-    /// Use of the processor or the disk is progress.
+    /// Counts CPU or disk use as progress.
     public static ProgressMeter ofWork(TimeSource time, Supplier<List<OsProcess>> processes) {
         return new ProgressMeter(time, processes, Activity::workedSince);
     }
 
-    /// Only use of the disk is: a process that blocks a shutdown may well be spinning.
+    /// Counts only disk use as progress, because a process that blocks a shutdown may be spinning.
     public static ProgressMeter ofDisk(TimeSource time, Supplier<List<OsProcess>> processes) {
         return new ProgressMeter(time, processes, Activity::usedDiskSince);
     }

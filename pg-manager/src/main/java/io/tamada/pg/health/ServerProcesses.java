@@ -10,34 +10,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The children of a postmaster by their job, which their titles show.
+/// Finds the children of a postmaster by their process titles.
 public final class ServerProcesses {
 
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
     private static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( |$)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
-    /// What follows the client's address in the title of its backend.
+    /// Matches the word after the client address in a backend's title.
     private static final Pattern CLIENT_STATE = Pattern.compile("(?:\\[local]|\\(\\d+\\)) +(\\S+)");
 
     private ServerProcesses() {}
 
     /// The startup process with the command that it runs, if any.
-    public static List<OsProcess> startup(PostgresInstance site) {
-        return withDescendants(matching(site, STARTUP));
+    public static List<OsProcess> startup(PostgresInstance instance) {
+        return withDescendants(matching(instance, STARTUP));
     }
 
-    public static List<OsProcess> checkpointer(PostgresInstance site) {
-        return withDescendants(matching(site, CHECKPOINTER));
+    public static List<OsProcess> checkpointer(PostgresInstance instance) {
+        return withDescendants(matching(instance, CHECKPOINTER));
     }
 
-    public static List<OsProcess> senders(PostgresInstance site) {
-        return matching(site, SENDER);
+    public static List<OsProcess> senders(PostgresInstance instance) {
+        return matching(instance, SENDER);
     }
 
-    /// The postmaster and everything below it.
-    public static List<OsProcess> all(PostgresInstance site) {
-        Postmaster.Running running = site.postmaster.find();
+    /// The postmaster and all its descendants.
+    public static List<OsProcess> all(PostgresInstance instance) {
+        Postmaster.Running running = instance.postmaster.find();
         return running == null ? List.of() : withDescendants(List.of(running.process()));
     }
 
@@ -68,8 +68,8 @@ public final class ServerProcesses {
         return m.find() ? m.group(1) : "";
     }
 
-    private static List<OsProcess> matching(PostgresInstance site, Pattern title) {
-        Postmaster.Running running = site.postmaster.find();
+    private static List<OsProcess> matching(PostgresInstance instance, Pattern title) {
+        Postmaster.Running running = instance.postmaster.find();
         return running == null
                 ? List.of()
                 : running.process().children().stream()

@@ -26,81 +26,81 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// One look at the server: which of the states it is in. Cheap when nothing happens: a small file
-/// and one query.
+/// Determines the state of the server. A probe normally costs one small file read and one query.
 public final class ServerStateProbe {
 
-    /// No look takes longer, however much time the caller has: a server that doesn't answer by then
-    /// is unresponsive.
-    private static final Duration LOOK_MAX = Duration.ofMillis(1500);
+    /// The maximum duration of a probe, regardless of the caller's deadline. A server that has not
+    /// responded by then is unresponsive.
+    private static final Duration PROBE_MAX = Duration.ofMillis(1500);
 
-    /// A caller without any time left still gets the answer of a healthy server.
-    private static final Duration LOOK_MIN = Duration.ofMillis(100);
+    /// Lets a healthy server respond even if the caller's deadline has passed.
+    private static final Duration PROBE_MIN = Duration.ofMillis(100);
 
     private final TimeSource time;
     private final ServerRuntimeState memory;
     private final SqlProbe probe = new SqlProbe();
     private final Changes changes;
-    private final MissingWalDetector supply;
+    private final MissingWalDetector walDetector;
     private final SlotProof slotProof;
     private @Nullable KnownTimeline standbyTimeline;
     private @Nullable TimelineHistory history;
     private @Nullable KnownTimeline historyOf;
 
-    /// A timeline in one run of the server: after a rewind or a new copy its number may be that of
-    /// another.
+    /// A timeline within one run of the server. After a rewind or a new clone, the same number may
+    /// denote a different timeline.
     private record KnownTimeline(Instant serverStart, int timeline) {}
 
     public ServerStateProbe(
             TimeSource time,
             ServerRuntimeState memory,
             Changes changes,
-            MissingWalDetector supply,
+            MissingWalDetector walDetector,
             SlotProof slotProof) {
         this.time = time;
         this.memory = memory;
 
         this.changes = changes;
-        this.supply = supply;
+        this.walDetector = walDetector;
         this.slotProof = slotProof;
     }
 
-    public LocalPostgres look(PostgresInstance site, Deadline by) throws InterruptedException {
-        Deadline within = by.within(LOOK_MAX);
+    public LocalPostgres look(PostgresInstance instance, Deadline by) throws InterruptedException {
+        Deadline within = by.within(PROBE_MAX);
         if (memory.filling) {
-            supply.isFine();
+            walDetector.reset();
             return new LocalPostgres.NoData(null);
         }
-        Postmaster.Running running = site.postmaster.find();
+        Postmaster.Running running = instance.postmaster.find();
         if (running == null && memory.lastSeenLives()) {
-            // It was started just now, or is about to end: its file goes before it does.
-            running = site.postmaster.find();
+            // The server has just started or is about to exit: it removes its PID file first.
+            running = instance.postmaster.find();
             if (running == null) {
-                return stopping(site, within);
+                return stopping(instance, within);
             }
         }
         if (running == null) {
-            return down(site, within);
+            return down(instance, within);
         }
         memory.seenUp(running.process());
         changes.watchPostmaster(running.process());
-        LocalPostgres seen = look(site, running, within);
-        watchSupply(site, running, seen);
+        LocalPostgres seen = look(instance, running, within);
+        watchSupply(instance, running, seen);
         return seen;
     }
 
-    private LocalPostgres look(PostgresInstance site, Postmaster.Running running, Deadline within)
+    private LocalPostgres look(
+            PostgresInstance instance, Postmaster.Running running, Deadline within)
             throws InterruptedException {
         return switch (running.file().status()) {
-            case "stopping" -> stopping(site, within);
-            case "starting", "standby" -> starting(site, within);
-            default -> asked(site, within);
+            case "stopping" -> stopping(instance, within);
+            case "starting", "standby" -> starting(instance, within);
+            default -> asked(instance, within);
         };
     }
 
-    /// Whether a server that recovers gets what it needs.
+    /// Checks that a server in recovery receives WAL.
     private void watchSupply(
-            PostgresInstance site, Postmaster.Running running, LocalPostgres seen) {
+            PostgresInstance instance, Postmaster.Running running, LocalPostgres seen) {
         Upstream source = null;
         boolean archive = false;
         Lsn position = null;
@@ -110,69 +110,71 @@ public final class ServerStateProbe {
             position = s.position();
         } else if (seen instanceof LocalPostgres.Starting s && s.standby()) {
             source = s.upstream();
-            archive = hasRestoreCommand(site);
+            archive = hasRestoreCommand(instance);
         }
         ServerAddress address =
-                source == null ? null : RecoverySettings.address(source, site.settings);
+                source == null ? null : RecoverySettings.address(source, instance.settings);
         if (source == null || address == null) {
-            supply.isFine();
+            walDetector.reset();
         } else {
-            supply.isDry(
-                    site,
+            walDetector.notStreaming(
+                    instance,
                     running.process(),
                     new MissingWalDetector.Source(source, address, archive, position));
         }
     }
 
-    private static boolean hasRestoreCommand(PostgresInstance site) {
+    private static boolean hasRestoreCommand(PostgresInstance instance) {
         String command =
-                site.data.version().atLeast(120_000)
-                        ? site.files.written("restore_command")
-                        : site.files.recoverySetting("restore_command");
+                instance.data.version().atLeast(120_000)
+                        ? instance.files.written("restore_command")
+                        : instance.files.recoverySetting("restore_command");
         return command != null && !command.isEmpty();
     }
 
-    private boolean wasPrimary(PostgresInstance site) {
-        return memory.wasPrimary || !site.data.hasStandbySignal();
+    private boolean wasPrimary(PostgresInstance instance) {
+        return memory.wasPrimary || !instance.data.hasStandbySignal();
     }
 
-    private LocalPostgres down(PostgresInstance site, Deadline within) throws InterruptedException {
+    private LocalPostgres down(PostgresInstance instance, Deadline within)
+            throws InterruptedException {
         boolean crashed = memory.hasCrashed();
-        site.sql.drop();
-        supply.isFine();
+        instance.sql.drop();
+        walDetector.reset();
         if (memory.mayHaveOrphans) {
-            memory.mayHaveOrphans = !site.postmaster.killOrphans();
+            memory.mayHaveOrphans = !instance.postmaster.killOrphans();
         }
         memory.startingSinceNanos = null;
         memory.unresponsiveSinceNanos = null;
         try {
-            if (!site.data.hasData() || site.intents.kind().fills()) {
-                return new LocalPostgres.NoData(DataReplacement.obstacle(site));
+            if (!instance.data.hasData() || instance.intents.kind().fills()) {
+                return new LocalPostgres.NoData(DataReplacement.obstacle(instance));
             }
         } catch (IOException e) {
             return new LocalPostgres.NoData(
-                    "data directory "
-                            + site.data.root()
-                            + " can't be read ("
+                    "could not read data directory "
+                            + instance.data.root()
+                            + " ("
                             + e.getMessage()
-                            + "): give it to the agent's user");
+                            + "): make the agent's user its owner");
         }
 
         return new LocalPostgres.Stopped(
-                site.control.read(within.remaining()),
+                instance.control.read(within.remaining()),
                 crashed,
-                site.data.hasRecoverySignal(),
-                site.data.hasBackupLabel(),
+                instance.data.hasRecoverySignal(),
+                instance.data.hasBackupLabel(),
                 memory.lastFailure);
     }
 
-    private LocalPostgres stopping(PostgresInstance site, Deadline within)
+    private LocalPostgres stopping(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        site.sql.drop();
-        return new LocalPostgres.Stopping(site.control.read(within.remaining()), wasPrimary(site));
+        instance.sql.drop();
+        return new LocalPostgres.Stopping(
+                instance.control.read(within.remaining()), wasPrimary(instance));
     }
 
-    private LocalPostgres starting(PostgresInstance site, Deadline within)
+    private LocalPostgres starting(PostgresInstance instance, Deadline within)
             throws InterruptedException {
         memory.unresponsiveSinceNanos = null;
         Long since = memory.startingSinceNanos;
@@ -180,44 +182,43 @@ public final class ServerStateProbe {
             since = time.nanos();
             memory.startingSinceNanos = since;
         }
-        boolean standby = site.data.hasRecoverySignal();
+        boolean standby = instance.data.hasRecoverySignal();
         return new LocalPostgres.Starting(
-                site.control.read(within.remaining()),
+                instance.control.read(within.remaining()),
                 standby,
                 memory.upstream,
                 Duration.ofNanos(time.nanos() - since));
     }
 
-    private LocalPostgres asked(PostgresInstance site, Deadline within)
+    private LocalPostgres asked(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        SqlProbe.Result result = probe.ask(site.sql, within.remaining().plus(LOOK_MIN));
+        SqlProbe.Result result = probe.ask(instance.sql, within.remaining().plus(PROBE_MIN));
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         return switch (result) {
-            // Before PostgreSQL 10 its file does not tell which of the two it is.
+            // Before PostgreSQL 10 the PID file does not distinguish starting from stopping.
             case SqlProbe.Result.NotYet() ->
-                    memory.isLeaving() ? stopping(site, within) : starting(site, within);
+                    memory.isLeaving() ? stopping(instance, within) : starting(instance, within);
 
-            case SqlProbe.Result.Failed(String problem) -> unresponsive(site, within, problem);
-            // Sessions outlive a killed postmaster for a moment, and see that its standbys are
-            // gone.
-            case SqlProbe.Result.Answered _ when site.postmaster.find() == null ->
-                    down(site, within);
+            case SqlProbe.Result.Failed(String problem) -> unresponsive(instance, within, problem);
+            // Sessions briefly outlive a killed postmaster and report that its standbys are gone.
+            case SqlProbe.Result.Answered _ when instance.postmaster.find() == null ->
+                    down(instance, within);
             case SqlProbe.Result.Answered(SqlProbe.Facts facts) -> {
                 memory.startingSinceNanos = null;
                 memory.unresponsiveSinceNanos = null;
                 memory.wasPrimary = !facts.standby();
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
-                yield facts.standby() ? standby(site, facts) : primary(site, facts);
+                yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
         };
     }
 
-    private LocalPostgres unresponsive(PostgresInstance site, Deadline within, String problem)
+    private LocalPostgres unresponsive(PostgresInstance instance, Deadline within, String problem)
             throws InterruptedException {
-        if (site.postmaster.find() == null) {
-            return down(site, within);
+        if (instance.postmaster.find() == null) {
+            return down(instance, within);
         }
         long now = time.nanos();
         Long since = memory.unresponsiveSinceNanos;
@@ -226,110 +227,110 @@ public final class ServerStateProbe {
             memory.unresponsiveSinceNanos = since;
         }
         return new LocalPostgres.Unresponsive(
-                site.control.read(within.remaining()),
-                wasPrimary(site),
+                instance.control.read(within.remaining()),
+                wasPrimary(instance),
                 Duration.ofNanos(now - since),
                 problem);
     }
 
-    private LocalPostgres primary(PostgresInstance site, SqlProbe.Facts facts) {
+    private LocalPostgres primary(PostgresInstance instance, SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
         if (memory.cluster.replication().isSynchronous()
-                && site.autoConf.setsAny(SyncSetting.NAME)) {
+                && instance.autoConf.setsAny(SyncSetting.NAME)) {
             memory.rewriteWhenReady = true;
         }
 
         return new LocalPostgres.Primary(
                 server(facts, timeline),
                 facts.position() == null ? Lsn.ZERO : facts.position(),
-                heeded(site, facts.synchronousStandbyNames()),
+                effectiveNames(instance, facts.synchronousStandbyNames()),
                 facts.synchronousCommit(),
-                history(site, facts.startedAt(), timeline),
+                history(instance, facts.startedAt(), timeline),
                 facts.controlTimeline() == timeline.value());
     }
 
-    /// The history of the timeline that a running server is on; null when it is not known.
-    public @Nullable TimelineHistory history(PostgresInstance site, LocalPostgres seen) {
+    /// Returns the history of a running server's timeline; null if unknown.
+    public @Nullable TimelineHistory history(PostgresInstance instance, LocalPostgres seen) {
         LocalPostgres.Server server = seen.running();
         return server == null || server.timeline() == null
                 ? null
-                : history(site, server.postmasterStart(), server.timeline());
+                : history(instance, server.postmasterStart(), server.timeline());
     }
 
     private @Nullable TimelineHistory history(
-            PostgresInstance site, Instant serverStart, Timeline timeline) {
+            PostgresInstance instance, Instant serverStart, Timeline timeline) {
         KnownTimeline present = new KnownTimeline(serverStart, timeline.value());
         if (!present.equals(historyOf)) {
-            history = site.data.history(timeline);
+            history = instance.data.history(timeline);
             historyOf = history == null ? null : present;
         }
         return history;
     }
 
-    /// The names of synchronous standbys; none while commits are not known to wait for them.
-    private String heeded(PostgresInstance site, String names) {
+    /// Returns the synchronous standby names; empty until commits are known to wait for them.
+    private String effectiveNames(PostgresInstance instance, String names) {
         if (!memory.checkpointer.mayIgnore(names)) {
             return names;
         }
         try {
-            return memory.checkpointer.hasCaughtUp(site) ? names : "";
+            return memory.checkpointer.hasCaughtUp(instance) ? names : "";
         } catch (SQLException e) {
-            // The next look asks again.
+            // The next probe checks again.
             return "";
         }
     }
 
-    private LocalPostgres standby(PostgresInstance site, SqlProbe.Facts facts) {
+    private LocalPostgres standby(PostgresInstance instance, SqlProbe.Facts facts) {
         SqlProbe.Receiver receiver = facts.receiver();
         changes.watchReceiver(receiver == null ? null : OsProcess.of(receiver.pid()));
         boolean streaming = receiver != null && receiver.status().equals("streaming");
         Upstream upstream = memory.upstream;
-        boolean streamsFromNobody =
-                upstream == null || RecoverySettings.address(upstream, site.settings) != null;
-        if (primaryConninfo(site, facts).isEmpty() && streamsFromNobody) {
+        boolean expectsSource =
+                upstream == null || RecoverySettings.address(upstream, instance.settings) != null;
+        if (primaryConninfo(instance, facts).isEmpty() && expectsSource) {
             upstream = Upstream.none();
-        } else if (isOverridden(site, facts)) {
+        } else if (isOverridden(instance, facts)) {
             // The policy then orders the source again, which restores the settings.
             upstream = null;
         }
         // Checked now, so that a promotion need not wait for it.
-        String _ = heeded(site, facts.synchronousStandbyNames());
+        String _ = effectiveNames(instance, facts.synchronousStandbyNames());
         return new LocalPostgres.Standby(
-                server(facts, standbyTimeline(site, facts)),
+                server(facts, standbyTimeline(instance, facts)),
                 facts.received(),
                 facts.replayed(),
                 facts.replayedAt(),
                 facts.replayPaused(),
                 streaming
                         ? "streaming"
-                        : restoresFromArchive(site, facts) ? "in archive recovery" : null,
+                        : restoresFromArchive(instance, facts) ? "in archive recovery" : null,
                 upstream,
                 receiver == null ? null : receiver.sourceEnd());
     }
 
-    /// Whether somebody else has changed a parameter that the agent owns on a standby.
-    private boolean isOverridden(PostgresInstance site, SqlProbe.Facts facts) {
+    /// Whether a parameter that the agent manages on a standby was changed externally.
+    private boolean isOverridden(PostgresInstance instance, SqlProbe.Facts facts) {
         String written = memory.primaryConninfo;
         return (facts.version() >= 130_000
                         && written != null
                         && !written.equals(facts.primaryConninfo()))
                 || (facts.version() >= 120_000
-                        && (site.autoConf.setsAny(RecoverySettings.NAMES)
+                        && (instance.autoConf.setsAny(RecoverySettings.NAMES)
                                 || (memory.cluster.replication().isSynchronous()
-                                        && site.autoConf.setsAny(SyncSetting.NAME))));
+                                        && instance.autoConf.setsAny(SyncSetting.NAME))));
     }
 
-    /// Before PostgreSQL 12 recovery settings are no parameters that could be asked for.
-    private static String primaryConninfo(PostgresInstance site, SqlProbe.Facts facts) {
+    /// Before PostgreSQL 12, recovery settings cannot be queried.
+    private static String primaryConninfo(PostgresInstance instance, SqlProbe.Facts facts) {
         return facts.version() >= 120_000
                 ? facts.primaryConninfo()
-                : site.files.recoverySetting("primary_conninfo");
+                : instance.files.recoverySetting("primary_conninfo");
     }
 
-    private static boolean restoresFromArchive(PostgresInstance site, SqlProbe.Facts facts) {
+    private static boolean restoresFromArchive(PostgresInstance instance, SqlProbe.Facts facts) {
         return facts.version() >= 120_000
                 ? facts.restoresFromArchive()
-                : !site.files.recoverySetting("restore_command").isEmpty();
+                : !instance.files.recoverySetting("restore_command").isEmpty();
     }
 
     private LocalPostgres.Server server(SqlProbe.Facts facts, @Nullable Timeline timeline) {
@@ -346,9 +347,10 @@ public final class ServerStateProbe {
                         : facts.slots());
     }
 
-    /// The receiver tells it; without one the server is asked once by a replication command, and
-    /// then remembered: while nothing is received no new timeline can come, except from an archive.
-    private @Nullable Timeline standbyTimeline(PostgresInstance site, SqlProbe.Facts facts) {
+    /// Takes the timeline from the WAL receiver. Without one, queries it once with a replication
+    /// command and caches it: the timeline cannot change while nothing is received, except from an
+    /// archive.
+    private @Nullable Timeline standbyTimeline(PostgresInstance instance, SqlProbe.Facts facts) {
         KnownTimeline known = standbyTimeline;
         boolean same = known != null && known.serverStart().equals(facts.startedAt());
         int timeline;
@@ -356,10 +358,10 @@ public final class ServerStateProbe {
                 && facts.receiver().sourceEnd() != null
                 && facts.receiver().timeline() > 0) {
             timeline = facts.receiver().timeline();
-        } else if (same && known != null && !restoresFromArchive(site, facts)) {
+        } else if (same && known != null && !restoresFromArchive(instance, facts)) {
             timeline = known.timeline();
         } else {
-            timeline = identifyTimeline(site);
+            timeline = identifyTimeline(instance);
         }
         timeline = Math.max(timeline, facts.controlTimeline());
         if (timeline == 0) {
@@ -369,8 +371,8 @@ public final class ServerStateProbe {
         return Timeline.of(timeline);
     }
 
-    private static int identifyTimeline(PostgresInstance site) {
-        Sql.Target target = site.local().replicating(Sql.Replication.DATABASE);
+    private static int identifyTimeline(PostgresInstance instance) {
+        Sql.Target target = instance.local().replicating(Sql.Replication.DATABASE);
         try (Connection connection = Sql.open(target)) {
             return SourceHistory.Identity.of(connection).timeline().value();
         } catch (SQLException e) {

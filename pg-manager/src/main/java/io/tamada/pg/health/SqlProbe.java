@@ -20,23 +20,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the local server what it does: three short statements in one round trip.
+/// Queries the state of the local server with three short statements in one round trip.
 public final class SqlProbe {
 
     private volatile @Nullable Prepared prepared;
 
-    /// What depends on the version of the server behind a connection.
+    /// The queries for the server version of a connection.
     private record Prepared(Connection connection, int version, String queries) {}
 
     sealed interface Result {
         record Answered(Facts facts) implements Result {}
 
-        /// It lives and takes no connections for now.
+        /// The server is running but does not accept connections at present.
         record NotYet() implements Result {}
 
-        /// It didn't answer, or not with what was asked for.
+        /// The server did not respond, or returned an error.
         ///
-        /// @param problem in the server's or the driver's words
+        /// @param problem the message of the server or the driver
         record Failed(String problem) implements Result {}
     }
 
@@ -196,8 +196,8 @@ public final class SqlProbe {
     private static String facts(int version) {
         String written = version >= 130_000 ? "w.written_lsn" : "w.received_lsn";
         String conninfo = version >= 120_000 ? "current_setting('primary_conninfo')" : "''";
-        // A server that has received nothing yet has replayed all that it has once it waits for
-        // more, which is what each of the names says.
+        // A server that has not received anything yet has replayed all its WAL once it waits for
+        // more. Each of these wait events indicates that.
         String replayedAll =
                 version >= 100_000
                         ? """

@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// The counters of one process, with those of the children that it has waited for. Source: proc(5).
+/// The counters of one process, including the children it has waited for. Source: proc(5).
 ///
-/// @param ticks processor time, in hundredths of a second
-/// @param bytes read from and written to files
+/// @param ticks CPU time, in hundredths of a second
+/// @param bytes bytes read from and written to files
 record Usage(long ticks, long bytes, char state) {
 
     static final Usage NONE = new Usage(0, 0, 'X');
@@ -29,8 +29,7 @@ record Usage(long ticks, long bytes, char state) {
         return new Usage(ticks, sum(read(process, "io"), "rchar:", "wchar:"), fields[0].charAt(0));
     }
 
-    /// How often the process has left the processor: it stays the same while the process never
-    /// runs.
+    /// Returns the number of context switches. It stays constant while the process does not run.
     static long switches(OsProcess process) {
         return sum(
                 read(process, "status"), "voluntary_ctxt_switches:", "nonvoluntary_ctxt_switches:");
@@ -44,7 +43,7 @@ record Usage(long ticks, long bytes, char state) {
         return state == 'R';
     }
 
-    /// By a signal or a debugger.
+    /// Whether a signal or a debugger has stopped the process.
     boolean isStopped() {
         return state == 'T' || state == 't';
     }

@@ -22,15 +22,15 @@ public final class WalStream {
 
     private WalStream() {}
 
-    /// Whether the server says that it has removed the file.
+    /// Whether the error means that the server has removed the segment.
     public static boolean isGone(SQLException e) {
         return "58P01".equals(e.getSQLState());
     }
 
-    /// The first bytes from a position. The connection is aborted afterwards, since the stream
-    /// would go on for ever.
+    /// Reads the first bytes from a position. Aborts the connection afterwards, because the stream
+    /// never ends.
     ///
-    /// @return null when the server has no such bytes yet
+    /// @return null if the server does not have these bytes yet
     public static @Nullable ByteBuffer read(
             Connection replication, Timeline timeline, Lsn start, int length)
             throws SQLException, InterruptedException {

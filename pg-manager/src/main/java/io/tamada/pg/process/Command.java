@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What to run. Secrets never belong into `argv`, which every user of the machine can read.
+/// A command to run. Never put secrets in `argv`: every user of the host can read it.
 ///
-/// @param argv the program and its arguments
-/// @param environment laid over our own environment
-/// @param directory where it works; null for our own
-/// @param lines told of each line on standard error as it comes, `\r` counts as an end too; null
-///   for nobody
-/// @param output told of each line on standard output in the same way
+/// @param argv the executable and its arguments
+/// @param environment variables added to the agent's environment
+/// @param directory the working directory; null for the agent's
+/// @param lines receives each line of standard error as it arrives, where `\r` also ends a line;
+///   may be null
+/// @param output receives each line of standard output in the same way
 public record Command(
         List<String> argv,
         Map<String, String> environment,
@@ -58,15 +58,15 @@ public record Command(
         return new Command(argv, environment, where, lines, output);
     }
 
-    public Command tellingLines(Consumer<String> to) {
+    public Command onErrorLine(Consumer<String> to) {
         return new Command(argv, environment, directory, to, output);
     }
 
-    public Command tellingOutput(Consumer<String> to) {
+    public Command onOutputLine(Consumer<String> to) {
         return new Command(argv, environment, directory, lines, to);
     }
 
-    /// The program's name alone, for messages.
+    /// Returns the executable's name without its directory, for messages.
     public String program() {
         String first = argv.getFirst();
         return first.substring(first.lastIndexOf('/') + 1);

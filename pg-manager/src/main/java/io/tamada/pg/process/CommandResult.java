@@ -3,11 +3,11 @@ package io.tamada.pg.process;
 import java.util.Arrays;
 import java.util.List;
 
-/// How a command ended.
+/// The result of a command.
 ///
-/// @param exitCode [#NOT_STARTED] or [#TIMED_OUT] when it has none of its own
-/// @param out standard output, cut to a bound
-/// @param err standard error, cut to a bound
+/// @param exitCode the exit code, or [#NOT_STARTED] or [#TIMED_OUT]
+/// @param out standard output, truncated to a maximum size
+/// @param err standard error, truncated to a maximum size
 public record CommandResult(int exitCode, String out, String err) {
 
     public static final int NOT_STARTED = -1;
@@ -17,16 +17,16 @@ public record CommandResult(int exitCode, String out, String err) {
         return exitCode == 0;
     }
 
-    /// One sentence about a failure: the last lines that it wrote, and how it ended.
+    /// Describes a failure in one line: how the command ended, and its last lines of output.
     public String problem(String what) {
-        String told = lastLines(err.isBlank() ? out : err);
+        String output = lastLines(err.isBlank() ? out : err);
         String end =
                 switch (exitCode) {
                     case NOT_STARTED -> " could not be started";
-                    case TIMED_OUT -> " did not end in time";
+                    case TIMED_OUT -> " timed out";
                     default -> " failed with exit code " + exitCode;
                 };
-        return what + end + (told.isEmpty() ? "" : ": " + told);
+        return what + end + (output.isEmpty() ? "" : ": " + output);
     }
 
     private static String lastLines(String text) {

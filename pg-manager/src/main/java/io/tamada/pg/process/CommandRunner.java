@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The one door to child processes: a deadline for each, bounded output, and nothing left behind
-/// when it is cancelled.
+/// Runs child processes, each with a timeout and bounded output. Cancelling a command leaves no
+/// process behind.
 public final class CommandRunner {
 
-    /// For work that is ended by its result or an interrupt, such as a base backup.
+    /// The timeout for commands that end only on completion or interruption, such as a base backup.
     public static final Duration UNLIMITED = Duration.ofDays(30);
 
     private static final int OUTPUT_BYTES_MAX = 512 * 1024;
@@ -24,24 +24,25 @@ public final class CommandRunner {
 
     private final Map<OsProcess, String> running = new ConcurrentHashMap<>();
 
-    /// The commands that somebody is waiting for, with the names of their programs.
+    /// Returns the commands that a caller is waiting for, with their executable names.
     public Map<OsProcess, String> running() {
         return Map.copyOf(running);
     }
 
-    /// Runs a command and waits until it has ended.
+    /// Runs a command and waits for it to exit.
     ///
-    /// @param atMost after that it is stopped: asked first, killed with all its descendants ten
-    ///   seconds later
-    /// @throws InterruptedException when interrupted; the command and its descendants are gone then
+    /// @param atMost the timeout; the command then gets SIGTERM, and ten seconds later it is killed
+    ///   with all its descendants
+    /// @throws InterruptedException if interrupted; the command and its descendants have then been
+    ///   terminated
     public CommandResult run(Command command, Duration atMost) throws InterruptedException {
         return run(command, atMost, true);
     }
 
-    /// Runs a command that must not be broken off, and waits until it has ended.
+    /// Runs a command that must not be aborted, and waits for it to exit.
     ///
-    /// @throws InterruptedException when interrupted; the command goes on by itself
-    public CommandResult runToItsEnd(Command command) throws InterruptedException {
+    /// @throws InterruptedException if interrupted; the command keeps running
+    public CommandResult runToCompletion(Command command) throws InterruptedException {
         return run(command, UNLIMITED, false);
     }
 
@@ -90,7 +91,7 @@ public final class CommandRunner {
         return process;
     }
 
-    /// Starts a command that nobody listens to.
+    /// Starts a command and discards its output.
     public Process startSilently(Command command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command.argv());
         filter(builder.environment());
@@ -102,7 +103,7 @@ public final class CommandRunner {
         return process;
     }
 
-    /// Takes out what is meant for the agent alone; its variables may carry secrets.
+    /// Removes the agent's own environment variables, which may contain secrets.
     public static void filter(Map<String, String> environment) {
         environment
                 .keySet()
@@ -112,9 +113,9 @@ public final class CommandRunner {
                                 || name.equals("NOTIFY_SOCKET"));
     }
 
-    /// Ends a process with its descendants, also when this thread is interrupted again meanwhile.
+    /// Terminates a process and its descendants, even if this thread is interrupted again.
     private static void end(Process process) {
-        // Known before it ends: afterwards nobody could tell whose children they were.
+        // List them first: they are reparented when the process exits.
         List<ProcessHandle> descendants = process.descendants().toList();
         process.destroy();
         boolean interrupted = Thread.interrupted();
@@ -132,8 +133,7 @@ public final class CommandRunner {
         }
     }
 
-    /// Kills a process and all its descendants; stops it first, so that it can't make new ones
-    /// meanwhile.
+    /// Kills a process and all its descendants. Suspends it first, so that it cannot fork.
     public static void killTree(ProcessHandle root) {
         OsProcess first = OsProcess.of(root.pid());
         if (first != null) {
@@ -144,7 +144,7 @@ public final class CommandRunner {
         all.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /// Reads one stream to its end on a thread of its own.
+    /// Reads a stream to its end on a separate thread.
     private static final class Output {
         private final StringBuilder kept = new StringBuilder();
         private final Thread reader;
@@ -164,15 +164,15 @@ public final class CommandRunner {
                                 text, 0, Math.min(text.length(), OUTPUT_BYTES_MAX - kept.length()));
                     }
                     if (lines != null) {
-                        tell(text, line, lines);
+                        emitLines(text, line, lines);
                     }
                 }
             } catch (IOException e) {
-                // The process is gone or its stream was closed: what was read counts.
+                // The process has exited or the stream was closed: keep what was read.
             }
         }
 
-        private static void tell(String text, StringBuilder line, Consumer<String> lines) {
+        private static void emitLines(String text, StringBuilder line, Consumer<String> lines) {
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 if (c == '\n' || c == '\r') {
@@ -186,7 +186,7 @@ public final class CommandRunner {
             }
         }
 
-        /// What came so far; a descendant that keeps the stream open is not waited for.
+        /// Returns the output so far. Does not wait for a descendant that keeps the stream open.
         String text() throws InterruptedException {
             boolean _ = reader.join(OUTPUT_WAIT);
             synchronized (kept) {

@@ -7,23 +7,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a process that lives on without us: in a session of its own, as no child of ours, its
-/// output in a file.
+/// Starts a process that outlives the agent. It runs in its own session, is not a child of the
+/// agent, and writes its output to a file.
 public final class DetachedLauncher {
 
-    /// A shell puts it into the background, tells its number and ends. `setsid` replaces itself by
-    /// the program, so the number is the program's.
+    /// The shell starts the process in the background, prints its PID and exits. `setsid` execs the
+    /// command, so the PID stays the same.
     private static final String SCRIPT =
             "log=$1; shift; if command -v setsid >/dev/null 2>&1; then set -- setsid \"$@\"; fi; "
                     + "\"$@\" </dev/null >>\"$log\" 2>&1 & echo $!";
 
     private DetachedLauncher() {}
 
-    /// Starts it and comes back at once.
+    /// Starts the process and returns immediately.
     ///
-    /// @param output where standard output and error are appended
-    /// @param environment laid over our own, without what is meant for the agent alone
-    /// @return the process; null when it has ended already
+    /// @param output the file to which standard output and standard error are appended
+    /// @param environment variables added to the agent's environment, from which the agent's own
+    ///   variables are removed
+    /// @return the process; null if it has already exited
     public static @Nullable OsProcess launch(
             List<String> argv, Path directory, Path output, Map<String, String> environment)
             throws IOException {
@@ -45,8 +46,7 @@ public final class DetachedLauncher {
             String error =
                     new String(shell.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)
                             .strip();
-            throw new IOException(
-                    "the shell that starts " + argv.getFirst() + " said: " + error, e);
+            throw new IOException("could not start " + argv.getFirst() + ": " + error, e);
         }
     }
 }

@@ -3,11 +3,11 @@ package io.tamada.pg.process;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Tells when a process exits, though it is no child of ours: by a pidfd, or by looking ten times a
-/// second where there are none.
+/// Reports the exit of a process that need not be a child of the agent. Uses a pidfd where
+/// available, and otherwise polls ten times per second.
 ///
-/// One small thread per watched process: it waits inside the kernel, where a virtual thread would
-/// hold its carrier.
+/// Each watch has a small platform thread, because it blocks in the kernel, where a virtual thread
+/// would pin its carrier.
 public final class ExitWatch implements AutoCloseable {
 
     private static final Duration ROUND = Duration.ofSeconds(30);
@@ -23,8 +23,8 @@ public final class ExitWatch implements AutoCloseable {
         this.onExit = onExit;
     }
 
-    /// Calls `onExit` once, on a thread of its own, when the process is gone; at once if it is gone
-    /// already.
+    /// Calls `onExit` once, on a separate thread, when the process exits, or immediately if it has
+    /// already exited.
     public static ExitWatch on(OsProcess process, Runnable onExit) {
         ExitWatch watch = new ExitWatch(process, onExit);
         Thread.ofPlatform()
@@ -43,8 +43,7 @@ public final class ExitWatch implements AutoCloseable {
         LinuxCalls calls = LinuxCalls.available();
         int pidfd = calls == null ? -1 : calls.openPidfd(process.pid());
         try {
-            // Opened first and compared then: from here on the descriptor can't mean another
-            // process.
+            // Open first, then verify: from here on the descriptor cannot refer to another process.
             while (process.isAlive() && !closed.get()) {
                 if (calls != null && pidfd >= 0) {
                     if (calls.awaitExit(pidfd, ROUND)) {
@@ -66,7 +65,7 @@ public final class ExitWatch implements AutoCloseable {
         }
     }
 
-    /// Stops telling. The thread ends within half a minute.
+    /// Cancels the notification. The thread ends within 30 seconds.
     @Override
     public void close() {
         closed.set(true);

@@ -13,10 +13,10 @@ import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The few system calls that Java doesn't have: file descriptors that stand for processes.
+/// The pidfd system calls, which Java does not provide.
 ///
-/// A pidfd never means another process than the one it was opened for, and becomes readable the
-/// moment that one exits, whoever its parent is.
+/// A pidfd always refers to the process that it was opened for. It becomes readable when that
+/// process exits, regardless of its parent.
 final class LinuxCalls {
 
     private static final long PIDFD_SEND_SIGNAL = 424;
@@ -35,7 +35,7 @@ final class LinuxCalls {
         this.close = close;
     }
 
-    /// Null where native access is denied or this is no Linux.
+    /// Returns null if native access is denied or the system is not Linux.
     static @Nullable LinuxCalls available() {
         return AVAILABLE;
     }
@@ -69,7 +69,7 @@ final class LinuxCalls {
         }
     }
 
-    /// A descriptor for the process; negative when there is none or the kernel is too old.
+    /// Returns a pidfd; negative if the process does not exist or the kernel is too old.
     int openPidfd(long pid) {
         return (int) call(PIDFD_OPEN, pid, 0);
     }
@@ -87,9 +87,9 @@ final class LinuxCalls {
         }
     }
 
-    /// Waits until the process has exited; blocks a platform thread.
+    /// Waits for the process to exit. Blocks a platform thread.
     ///
-    /// @return true when it has, false when time is up or the wait was disturbed
+    /// @return true if it has exited, false on timeout or interruption
     boolean awaitExit(int pidfd, Duration atMost) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment entry = arena.allocate(8, 4);

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One process of this machine, told apart from a later one with the same number by its start time.
+/// A local process. Its start time distinguishes it from a later process with the same PID.
 ///
-/// @param pid its number
-/// @param startTicks when it started, in the kernel's measure; only equality means something
+/// @param pid the process ID
+/// @param startTicks the start time in kernel ticks; only meaningful for equality
 public record OsProcess(long pid, long startTicks) {
 
     private static final Path PROC = Path.of("/proc");
     private static final Duration POLL = Duration.ofMillis(10);
 
-    /// The living process of that number; null when there is none. A zombie doesn't live, nor does
-    /// one that was killed and can't end before a disk answers: it will never do anything again.
+    /// Returns the live process with this PID; null if there is none. A zombie is not live. Neither
+    /// is a killed process in uninterruptible disk wait, because it will never run again.
     public static @Nullable OsProcess of(long pid) {
         Stat stat = Stat.read(pid);
         if (stat != null) {
@@ -47,15 +47,15 @@ public record OsProcess(long pid, long startTicks) {
         return equals(of(pid));
     }
 
-    /// Whether it waits for an event: it neither runs, nor waits for a disk, nor is stopped.
+    /// Whether the process is in interruptible sleep: not running, waiting for a disk or stopped.
     public boolean isSleeping() {
         Stat stat = Stat.read(pid);
         return stat == null ? isAlive() : stat.sleeping();
     }
 
-    /// Sends a signal, to this process and to none that came later under its number.
+    /// Sends a signal to this process, never to a later one with the same PID.
     ///
-    /// @return false when it was not delivered, for instance because the process is gone
+    /// @return false if it was not delivered, for example because the process has exited
     public boolean signal(Signal signal) {
         LinuxCalls calls = LinuxCalls.available();
         int pidfd = calls == null ? -1 : calls.openPidfd(pid);
@@ -83,9 +83,9 @@ public record OsProcess(long pid, long startTicks) {
         }
     }
 
-    /// Waits until it has exited.
+    /// Waits for the process to exit.
     ///
-    /// @return false when it still lives after that time
+    /// @return false if it is still running after the timeout
     public boolean awaitExit(Duration atMost) throws InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (isAlive()) {
@@ -97,7 +97,7 @@ public record OsProcess(long pid, long startTicks) {
         return true;
     }
 
-    /// Its living children.
+    /// Returns the live child processes.
     public List<OsProcess> children() {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : allPids()) {
@@ -109,8 +109,8 @@ public record OsProcess(long pid, long startTicks) {
         return result;
     }
 
-    /// All living processes that were started as one of these programs and have `directory` as
-    /// their working directory, as far as we may look.
+    /// Returns the visible live processes that were started as one of these executables and whose
+    /// working directory is `directory`.
     public static List<OsProcess> workingIn(Path directory, Collection<String> programs) {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : allPids()) {
@@ -125,8 +125,7 @@ public record OsProcess(long pid, long startTicks) {
         return result;
     }
 
-    /// All living processes of one program that were given one of these arguments, as far as we may
-    /// look.
+    /// Returns the visible live processes of an executable that have one of these arguments.
     public static List<OsProcess> withArgument(String programName, List<String> arguments) {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : allPids()) {
@@ -141,8 +140,8 @@ public record OsProcess(long pid, long startTicks) {
         return result;
     }
 
-    /// Whether a file is one of these programs. Where a script in its place sets its surroundings,
-    /// as on NixOS, a program is itself called `.NAME-wrapped`.
+    /// Whether a file name is that of one of these executables. Behind a wrapper script, as on
+    /// NixOS, the executable is named `.NAME-wrapped`.
     public static boolean isOneOf(String fileName, Collection<String> programs) {
         return names(programs).anyMatch(fileName::equals);
     }
@@ -161,8 +160,8 @@ public record OsProcess(long pid, long startTicks) {
         }
     }
 
-    /// What it calls itself: its program and arguments, or what it has put in their place. Empty
-    /// when that can't be read.
+    /// Returns the process title: its command line, or the text it has set instead. Empty if it
+    /// cannot be read.
     public String title() {
         try {
             Path file = PROC.resolve(Long.toString(pid)).resolve("cmdline");
@@ -172,12 +171,12 @@ public record OsProcess(long pid, long startTicks) {
         }
     }
 
-    /// Where it works; null when that can't be read.
+    /// Returns the working directory of a process; null if it cannot be read.
     public static @Nullable Path workingDirectory(long pid) {
         return link(pid, "cwd");
     }
 
-    /// What it runs; null when that can't be read.
+    /// Returns the executable of a process; null if it cannot be read.
     public static @Nullable Path executable(long pid) {
         return link(pid, "exe");
     }
@@ -204,7 +203,7 @@ public record OsProcess(long pid, long startTicks) {
 
         private static final long KILLED = 1L << 8;
 
-        /// So much of a program's name the kernel keeps.
+        /// The kernel truncates a process name to this length.
         static final int NAME_MAX = 15;
 
         boolean isOneOf(Collection<String> programs) {

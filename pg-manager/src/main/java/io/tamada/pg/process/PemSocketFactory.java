@@ -11,15 +11,15 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.postgresql.ssl.WrappedFactory;
 
-/// TLS for the JDBC driver with a client key in any PEM form that libpq reads. The driver itself
-/// reads only some, and decides by the file's name.
+/// A TLS socket factory for the JDBC driver that accepts a client key in any PEM format that libpq
+/// reads. The driver supports only some formats and selects by file name.
 public final class PemSocketFactory extends WrappedFactory {
 
     private static final int HEAD_BYTES = 64 * 1024;
 
-    /// Called by the driver, which checks the host name afterwards if `sslmode` asks for it.
+    /// Called by the driver, which then verifies the host name if `sslmode` requires it.
     ///
-    /// @throws IOException when a file can't be used: which one, and why
+    /// @throws IOException if a file cannot be used; the message names the file and the reason
     public PemSocketFactory(Properties login) throws IOException {
         KeyManager keys =
                 TlsManagers.keyManager(
@@ -38,7 +38,7 @@ public final class PemSocketFactory extends WrappedFactory {
                 login.setProperty("sslfactory", PemSocketFactory.class.getName());
             }
         } catch (IOException e) {
-            // Without a key the server says whether it wanted one.
+            // Connect without a key. The server reports an error if it requires one.
         }
     }
 
@@ -55,7 +55,7 @@ public final class PemSocketFactory extends WrappedFactory {
         return file(login, "sslkey", "postgresql.key");
     }
 
-    /// The configured file, else libpq's default.
+    /// Returns the configured file, otherwise libpq's default.
     private static Path file(Properties login, String option, String defaultName) {
         String given = login.getProperty(option, "");
         return given.isEmpty()

@@ -1,6 +1,6 @@
 package io.tamada.pg.process;
 
-/// Signals that are sent to PostgreSQL and to scripts; numbers as on every Linux.
+/// The signals sent to PostgreSQL and to scripts, with their Linux numbers.
 public enum Signal {
     HUP(1),
     INT(2),

@@ -17,7 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A unix-domain connection in the clothes of a [Socket], with read timeouts.
+/// Adapts a Unix-domain connection to the [Socket] API, with read timeouts.
 final class UnixSocket extends Socket {
 
     private final Path path;
@@ -38,8 +38,8 @@ final class UnixSocket extends Socket {
 
     @Override
     public void connect(SocketAddress ignored, int timeout) throws IOException {
-        // Connecting to a local socket either works at once or fails; a full backlog blocks no
-        // longer than the server.
+        // A local connect succeeds or fails immediately. With a full backlog it blocks only as long
+        // as the server does.
         SocketChannel made = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             made.connect(UnixDomainSocketAddress.of(path));
@@ -122,7 +122,7 @@ final class UnixSocket extends Socket {
             throw new java.io.InterruptedIOException("interrupted while waiting for the server");
         }
         if (ready == 0 && millis > 0) {
-            throw new SocketTimeoutException("no answer within " + millis + " ms");
+            throw new SocketTimeoutException("no response within " + millis + " ms");
         }
     }
 

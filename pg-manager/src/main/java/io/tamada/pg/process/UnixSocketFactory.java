@@ -6,8 +6,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import javax.net.SocketFactory;
 
-/// Makes sockets to one unix-domain address, whatever host they are asked for. The driver finds it
-/// by name and gives it the path.
+/// Creates sockets to one Unix-domain address, ignoring the requested host. The driver loads this
+/// class by name and passes the path.
 public final class UnixSocketFactory extends SocketFactory {
 
     private final Path path;

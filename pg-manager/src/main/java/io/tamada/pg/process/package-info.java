@@ -1,4 +1,4 @@
-/// Processes as the operating system shows them: starting, signalling, watching, sockets. Internal.
+/// Operating system processes and sockets: starting, signalling and watching. Internal.
 @NullMarked
 package io.tamada.pg.process;
 

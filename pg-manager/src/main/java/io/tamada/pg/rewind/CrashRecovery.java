@@ -19,51 +19,50 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Lets the data recover without opening it to anybody: the server in single-user mode, ended at
-/// once.
+/// Runs crash recovery in single-user mode, so that no client can connect.
 public final class CrashRecovery {
 
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
     private CrashRecovery() {}
 
-    public static TaskResult run(PostgresInstance site, ServerRuntimeState memory)
+    public static TaskResult run(PostgresInstance instance, ServerRuntimeState memory)
             throws InterruptedException {
-        String obstacle = site.obstacle();
+        String obstacle = instance.obstacle();
         if (obstacle == null) {
-            obstacle = StartObstacles.inconsistent(site);
+            obstacle = StartObstacles.inconsistent(instance);
         }
-        if (obstacle == null && site.postmaster.find() != null) {
-            obstacle = "a server runs on " + site.data.root();
+        if (obstacle == null && instance.postmaster.find() != null) {
+            obstacle = "a server is running on " + instance.data.root();
         }
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, false);
         }
-        String left = OrphanedProcesses.on(site);
+        String left = OrphanedProcesses.on(instance);
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
-        new ArchiveCommands(site).archiveReady();
-        new LockFiles(site).releaseData();
+        new ArchiveCommands(instance).archiveReady();
+        new LockFiles(instance).releaseData();
         try {
-            site.data.closeToOthers();
-            emptyArchiveStatus(site);
-            site.files.writeRecoveryMarks(null, false, site.version());
+            instance.data.closeToOthers();
+            emptyArchiveStatus(instance);
+            instance.files.writeRecoveryMarks(null, false, instance.version());
             List<String> argv =
                     new ArrayList<>(
                             List.of(
-                                    site.binaries.path("postgres"),
+                                    instance.binaries.path("postgres"),
                                     "--single",
                                     "-D",
-                                    site.data.root().toString()));
-            argv.addAll(lastOptions(site));
+                                    instance.data.root().toString()));
+            argv.addAll(lastOptions(instance));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));
             CommandResult result =
-                    site.runner.run(
+                    instance.runner.run(
                             Command.of(argv)
-                                    .in(site.data.root())
-                                    .with(site.postmaster.overlookingStale()),
+                                    .in(instance.data.root())
+                                    .with(instance.postmaster.ignoringStalePid()),
                             CommandRunner.UNLIMITED);
             memory.forgetUp();
             return result.succeeded()
@@ -71,15 +70,15 @@ public final class CrashRecovery {
                     : new TaskResult.Failed(
                             result.problem("crash recovery in single-user mode"), false);
         } catch (IOException e) {
-            return new TaskResult.Failed("crash recovery could not be prepared: " + e, true);
+            return new TaskResult.Failed("could not prepare crash recovery: " + e, true);
         }
     }
 
-    private static void emptyArchiveStatus(PostgresInstance site) throws IOException {
-        Path status = site.data.walDirectory().resolve("archive_status");
+    private static void emptyArchiveStatus(PostgresInstance instance) throws IOException {
+        Path status = instance.data.walDirectory().resolve("archive_status");
         if (Files.isDirectory(status)) {
             try (Stream<Path> files = Files.list(status)) {
-                // PostgreSQL sends WAL again, but no history.
+                // PostgreSQL archives WAL segments again, but not history files.
                 for (Path file : files.toList()) {
                     if (!file.toString().endsWith(".history.ready")) {
                         Files.delete(file);
@@ -89,9 +88,10 @@ public final class CrashRecovery {
         }
     }
 
-    /// What the server was last started with, as `-c name=value`: it must not have less than that.
-    private static List<String> lastOptions(PostgresInstance site) throws IOException {
-        Path file = site.data.file("postmaster.opts");
+    /// Returns the options of the last start as `-c name=value`. Recovery must not use lower
+    /// limits.
+    private static List<String> lastOptions(PostgresInstance instance) throws IOException {
+        Path file = instance.data.file("postmaster.opts");
         return Files.exists(file) ? options(Files.readString(file)) : List.of();
     }
 

@@ -23,7 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the local WAL is a prefix of a primary's history.
+/// Checks whether the local WAL is a prefix of a primary's history.
 public final class DivergenceCheck {
 
     private final ServerRuntimeState memory;
@@ -32,62 +32,63 @@ public final class DivergenceCheck {
         this.memory = memory;
     }
 
-    /// Where the local data ends.
+    /// The end of the local WAL.
     ///
-    /// @param inRecovery it was a standby's; a primary's ends with the shutdown checkpoint that
-    ///   begins at `position`
+    /// @param inRecovery whether the data is a standby's; a primary's WAL ends with the shutdown
+    ///   checkpoint that starts at `position`
     public record Local(
             Timeline timeline, Lsn position, boolean inRecovery, @Nullable String systemId) {}
 
-    public Divergence check(PostgresInstance site, Upstream source, Deadline by)
+    public Divergence check(PostgresInstance instance, Upstream source, Deadline by)
             throws InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, site.settings);
+        ServerAddress address = RecoverySettings.address(source, instance.settings);
         if (address == null) {
             return new Divergence.Undecided("there is no source to compare with");
         }
-        String changing = OrphanedProcesses.on(site);
+        String changing = OrphanedProcesses.on(instance);
         if (changing != null) {
             return new Divergence.Undecided(changing);
         }
         try {
-            Local local = local(site, by);
+            Local local = local(instance, by);
             if (local == null) {
-                return new Divergence.Undecided("the local data can't tell where it ends");
+                return new Divergence.Undecided("could not determine the end of the local WAL");
             }
-            return compare(site, local, SourceCheck.primaryOf(site, address), source, by);
+            return compare(instance, local, SourceCheck.primaryOf(instance, address), source, by);
         } catch (SQLException e) {
             return new Divergence.Undecided(
-                    "the source " + address.urlForm() + " can't be asked: " + Sql.problem(e));
+                    "could not query the source " + address.urlForm() + ": " + Sql.problem(e));
         }
     }
 
-    private @Nullable Local local(PostgresInstance site, Deadline by) throws InterruptedException {
-        Postmaster.Running running = site.postmaster.find();
+    private @Nullable Local local(PostgresInstance instance, Deadline by)
+            throws InterruptedException {
+        Postmaster.Running running = instance.postmaster.find();
         if (running != null) {
-            Local asked = askRunning(site);
-            if (asked != null || site.status(running.file()).equals("ready")) {
+            Local asked = askRunning(instance);
+            if (asked != null || instance.status(running.file()).equals("ready")) {
                 return asked;
             }
         }
-        ControlData control = memory.filling ? null : site.control.read(by.remaining());
+        ControlData control = memory.filling ? null : instance.control.read(by.remaining());
         return control == null ? null : ofControl(control);
     }
 
-    private static @Nullable Local askRunning(PostgresInstance site) {
-        Sql.Target target = site.local();
-        // A replication connection takes no SQL before PostgreSQL 10. One to a database needs no
-        // line of its own in pg_hba.conf.
+    private static @Nullable Local askRunning(PostgresInstance instance) {
+        Sql.Target target = instance.local();
+        // A replication connection accepts no SQL before PostgreSQL 10. A database replication
+        // connection needs no separate line in pg_hba.conf.
         try (Connection replication = Sql.open(target.replicating(Sql.Replication.DATABASE))) {
-            boolean standby = "t".equals(site.sql.one("SELECT pg_is_in_recovery()"));
-            // A running primary has written beyond any fork: what it wrote last stands for an end
-            // of its own.
+            boolean standby = "t".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+            // A running primary has written past any divergence point: use its current position as
+            // the end.
             String end =
-                    site.sql.one(
+                    instance.sql.one(
                             standby
                                     ? "SELECT pg_last_wal_replay_lsn()"
                                     : "SELECT pg_current_wal_lsn()");
-            // After the position: a standby may go on to the next timeline meanwhile, and a
-            // position there would lie beyond the end of the last one.
+            // Read the timeline after the position: a standby may switch timelines in between, and
+            // a position on the new timeline would be past the end of the old one.
             SourceHistory.Identity own = SourceHistory.Identity.of(replication);
             return end == null
                     ? null
@@ -114,55 +115,60 @@ public final class DivergenceCheck {
     }
 
     private static Divergence compare(
-            PostgresInstance site, Local local, ServerAddress address, Upstream source, Deadline by)
+            PostgresInstance instance,
+            Local local,
+            ServerAddress address,
+            Upstream source,
+            Deadline by)
             throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(SourceCheck.replication(site, address))) {
-            String refused = SourceCheck.refusal(site, address, connection);
+        try (Connection connection = Sql.open(SourceCheck.replication(instance, address))) {
+            String refused = SourceCheck.refusal(instance, address, connection);
             if (refused != null) {
                 return new Divergence.Undecided(refused);
             }
-            SourceHistory told = SourceHistory.read(connection);
-            if (local.systemId() != null && !local.systemId().equals(told.systemId())) {
+            SourceHistory remote = SourceHistory.read(connection);
+            if (local.systemId() != null && !local.systemId().equals(remote.systemId())) {
                 return new Divergence.Undecided(
                         "the source "
                                 + source
-                                + " is another cluster: its system identifier is "
-                                + told.systemId()
-                                + ", ours "
+                                + " belongs to a different cluster: its system identifier is "
+                                + remote.systemId()
+                                + ", the local one is "
                                 + local.systemId());
             }
-            Timeline theirs = told.timeline();
+            Timeline theirs = remote.timeline();
             if (theirs.isBefore(local.timeline())) {
                 return diverged(
-                        "our timeline "
+                        "local timeline "
                                 + local.timeline()
-                                + " is younger than the source's "
+                                + " is ahead of the source's timeline "
                                 + theirs);
             }
-            TimelineHistory history = told.history();
-            String branch = otherBranch(site.data.history(local.timeline()), history);
+            TimelineHistory history = remote.history();
+            String branch = otherBranch(instance.data.history(local.timeline()), history);
             if (branch != null) {
                 return new Divergence.Diverged(branch, !theirs.equals(local.timeline()));
             }
-            if (beganAlikeButDiffers(site, connection, local, told)) {
+            if (beganAlikeButDiffers(instance, connection, local, remote)) {
                 return new Divergence.Diverged(
-                        "our timeline "
+                        "local timeline "
                                 + local.timeline()
-                                + " began where the source's did, with another promotion",
+                                + " starts at the same position as the source's, but from a different"
+                                + " promotion",
                         false);
             }
             if (theirs.equals(local.timeline())) {
                 return new Divergence.None();
             }
-            return judge(site, local, history, by);
+            return judge(instance, local, history, by);
         }
     }
 
-    /// Two members may have been promoted to the same timeline number, one after the other, when
-    /// nobody streamed from the first. PostgreSQL itself tells timelines apart by number only, so
-    /// the histories are compared.
+    /// Compares the histories. Two members can be promoted to the same timeline number if no
+    /// standby streamed from the first, and PostgreSQL identifies timelines only by number.
     ///
-    /// @return null when ours is how theirs began, or when it can't be told
+    /// @return null if the local history is a prefix of the source's, or if that cannot be
+    ///   determined
     public static @Nullable String otherBranch(
             @Nullable TimelineHistory ours, TimelineHistory theirs) {
         if (ours == null) {
@@ -173,7 +179,7 @@ public final class DivergenceCheck {
             TimelineHistory.Switch a = ours.switches().get(i);
             TimelineHistory.Switch b = theirs.switches().get(i);
             if (a.parent().equals(b.parent()) && !a.at().equals(b.at())) {
-                return "our timeline "
+                return "local timeline "
                         + a.parent()
                         + " ended at "
                         + a.at()
@@ -185,9 +191,9 @@ public final class DivergenceCheck {
     }
 
     private static boolean beganAlikeButDiffers(
-            PostgresInstance site, Connection replication, Local local, SourceHistory source)
+            PostgresInstance instance, Connection replication, Local local, SourceHistory source)
             throws SQLException, InterruptedException {
-        TimelineHistory ours = site.data.history(local.timeline());
+        TimelineHistory ours = instance.data.history(local.timeline());
         boolean shared =
                 source.timeline().equals(local.timeline())
                         || source.history().switches().stream()
@@ -195,17 +201,17 @@ public final class DivergenceCheck {
         if (ours == null || ours.isEmpty() || !shared) {
             return false;
         }
-        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
         if (control == null) {
-            throw new SQLException("the local control file can't be read");
+            throw new SQLException("could not read the local control file");
         }
         Lsn end = endOf(local.timeline(), source.history(), source.position());
         Lsn common = end.isBefore(local.position()) ? end : local.position();
         return new BranchStart(local.timeline(), ours.last().at(), common)
-                .differs(site.data, control.segmentSize(), replication);
+                .differs(instance.data, control.segmentSize(), replication);
     }
 
-    /// Where the source left a timeline, or where it is when it is still on it.
+    /// Returns where the source left a timeline, or its current position if it is still on it.
     private static Lsn endOf(Timeline timeline, TimelineHistory history, Lsn now) {
         for (TimelineHistory.Switch s : history.switches()) {
             if (s.parent().equals(timeline)) {
@@ -216,7 +222,7 @@ public final class DivergenceCheck {
     }
 
     private static Divergence judge(
-            PostgresInstance site, Local local, TimelineHistory history, Deadline by)
+            PostgresInstance instance, Local local, TimelineHistory history, Deadline by)
             throws InterruptedException {
         for (TimelineHistory.Switch s : history.switches()) {
             if (s.parent().isBefore(local.timeline())) {
@@ -224,14 +230,14 @@ public final class DivergenceCheck {
             }
             if (s.parent().isAfter(local.timeline())) {
                 return diverged(
-                        "our timeline " + local.timeline() + " is not in the source's history");
+                        "local timeline " + local.timeline() + " is not in the source's history");
             }
             if (local.inRecovery()) {
                 return local.position().isAfter(s.at())
                         ? diverged(
-                                "we are at "
+                                "the local position is "
                                         + local.position()
-                                        + ", the source left timeline "
+                                        + ", but the source left timeline "
                                         + s.parent()
                                         + " at "
                                         + s.at())
@@ -239,28 +245,29 @@ public final class DivergenceCheck {
             }
             if (!local.position().isBefore(s.at())) {
                 return diverged(
-                        "our shutdown checkpoint at "
+                        "the local shutdown checkpoint at "
                                 + local.position()
-                                + " lies beyond the fork at "
+                                + " is past the divergence point "
                                 + s.at());
             }
             Lsn end =
-                    new WalRecords(site.data, site.binaries, site.runner)
+                    new WalRecords(instance.data, instance.binaries, instance.runner)
                             .endOfLast(local.timeline(), local.position(), by.remaining());
             if (end == null) {
-                return new Divergence.Undecided("pg_waldump can't tell where our WAL ends");
+                return new Divergence.Undecided(
+                        "pg_waldump could not determine the end of the local WAL");
             }
             return s.at().equals(end)
                     ? new Divergence.None()
                     : diverged(
-                            "our WAL ends at "
+                            "the local WAL ends at "
                                     + end
-                                    + ", the source left timeline "
+                                    + ", but the source left timeline "
                                     + s.parent()
                                     + " at "
                                     + s.at());
         }
-        return diverged("our timeline " + local.timeline() + " is not in the source's history");
+        return diverged("local timeline " + local.timeline() + " is not in the source's history");
     }
 
     private static Divergence diverged(String reason) {

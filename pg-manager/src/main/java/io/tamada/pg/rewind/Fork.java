@@ -5,14 +5,14 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import org.jspecify.annotations.Nullable;
 
-/// Where two servers' logs part.
+/// The point at which the WAL of two servers diverges.
 ///
-/// @param timeline the last one that both have been on
-/// @param at where one of them left it, or both in different ways
+/// @param timeline the last common timeline
+/// @param at the position at which one or both servers left it
 record Fork(Timeline timeline, Lsn at) {
 
-    /// @param oursEnd where our log ends
-    /// @return null when ours is a part of theirs, as far as the histories tell
+    /// @param oursEnd the end of the local WAL
+    /// @return null if, according to the histories, the local WAL is a prefix of the other server's
     static @Nullable Fork between(
             Timeline ours,
             TimelineHistory ourHistory,
@@ -32,7 +32,8 @@ record Fork(Timeline timeline, Lsn at) {
             }
             shared = a.timeline();
             if (b.end() == null) {
-                // They are still on it: whatever we have beyond is a timeline of our own.
+                // The other server is still on this timeline, so any later local timeline has
+                // diverged.
                 return a.end() == null ? null : new Fork(shared, a.end());
             }
             Lsn end = a.end() == null ? oursEnd : a.end();
@@ -46,9 +47,9 @@ record Fork(Timeline timeline, Lsn at) {
         }
     }
 
-    /// A timeline on the way to the present one.
+    /// One timeline in the history.
     ///
-    /// @param end null for the present one
+    /// @param end null for the current timeline
     private record Stretch(Timeline timeline, @Nullable Lsn end) {
 
         static @Nullable Stretch number(int i, TimelineHistory history, Timeline present) {

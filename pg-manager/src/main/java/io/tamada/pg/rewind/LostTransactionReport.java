@@ -30,11 +30,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a failover has cost: the transactions that this server committed beyond the fork, told
-/// before a rewind or a new copy makes them disappear.
+/// Reports the transactions lost in a failover: those that this server committed after the
+/// divergence point. Runs before a rewind or a new clone discards them.
 ///
-/// With `postgresql.keep_diverged_wal` the list of them and the WAL that holds them are kept in a
-/// folder of their own below that path.
+/// If `postgresql.keep_diverged_wal` is set, saves the list and the WAL in a new subdirectory of
+/// that path.
 public final class LostTransactionReport {
 
     private static final System.Logger LOG =
@@ -47,19 +47,19 @@ public final class LostTransactionReport {
             Pattern.compile(
                     "tx:\\s*(\\d+), lsn: ([0-9A-F]+/[0-9A-F]+), .*desc: COMMIT(?:_PREPARED)?(?: \\d+:)? ([^;]+)");
 
-    /// How far the log could be read, as the program tells it when it ends: it always complains,
-    /// since nothing tells it where the log does.
+    /// Matches the last position that `pg_waldump` read. It always ends with an error, because it
+    /// does not know where the WAL ends.
     private static final Pattern REACHED =
             Pattern.compile("record (?:at|after) ([0-9A-F]+/[0-9A-F]+)");
 
     private static final Pattern NO_FILE =
             Pattern.compile("could not find file \"[0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8})\"");
 
-    /// @param count of committed transactions that were found
-    /// @param first commit record; null when there is none
-    /// @param firstAt its time, as `pg_waldump` writes it
-    /// @param gap why there may be more; null when all of the log was read
-    /// @param kept where the list and the WAL are; null when they were not to be kept
+    /// @param count the number of committed transactions found
+    /// @param first the first commit record; null if there is none
+    /// @param firstAt its timestamp, as printed by `pg_waldump`
+    /// @param gap why there may be more; null if all WAL was read
+    /// @param kept the directory with the list and the WAL; null if they were not saved
     public record Report(
             Fork fork,
             long count,
@@ -71,21 +71,21 @@ public final class LostTransactionReport {
             @Nullable Path kept) {
 
         String sentence() {
-            String where = kept == null ? "" : "; their WAL is kept in " + kept;
+            String where = kept == null ? "" : "; their WAL is saved in " + kept;
             if (count == 0) {
                 return (gap == null
-                                ? "no committed transaction"
-                                : "it is not known whether a committed transaction")
-                        + " of timeline "
+                                ? "no transaction was committed"
+                                : "it is unknown whether a transaction was committed")
+                        + " on timeline "
                         + fork.timeline()
-                        + " lies beyond the fork at "
+                        + " after the divergence point "
                         + fork.at()
                         + because()
                         + where;
             }
             return (gap == null ? "" : "at least ")
                     + count
-                    + " committed transactions did not survive the failover: timeline "
+                    + " committed transactions were lost in the failover: timeline "
                     + fork.timeline()
                     + " from "
                     + first
@@ -100,34 +100,33 @@ public final class LostTransactionReport {
         }
 
         private String because() {
-            return gap == null ? "" : "; the log can't be read to its end: " + gap;
+            return gap == null ? "" : "; could not read the WAL to its end: " + gap;
         }
     }
 
     private LostTransactionReport() {}
 
-    /// Looks for them in a data directory without a running server, tells the log, and keeps what
-    /// is to be kept.
+    /// Finds the lost transactions of a stopped server, logs them, and saves the WAL if configured.
     ///
-    /// @param diverged it is certain that the logs have parted
-    /// @return null when nothing lies beyond a fork, or it can't be told
-    /// @throws IOException when the WAL should be kept and can't be: it must not be undone then
+    /// @param diverged whether the WAL is known to have diverged
+    /// @return null if there is no WAL after a divergence point, or if that cannot be determined
+    /// @throws IOException if the WAL should be saved but cannot be; it must not be discarded then
     public static @Nullable Report save(
-            PostgresInstance site, ServerAddress source, boolean diverged)
+            PostgresInstance instance, ServerAddress source, boolean diverged)
             throws IOException, InterruptedException {
-        ControlFile.Read control = site.control.readAll(CONTROL_WAIT);
+        ControlFile.Read control = instance.control.readAll(CONTROL_WAIT);
         if (control == null) {
-            if (site.settings.keepDivergedWal != null) {
-                throw new IOException("the control file can't be read");
+            if (instance.settings.keepDivergedWal != null) {
+                throw new IOException("could not read the control file");
             }
             return null;
         }
         Fork fork;
         try {
-            fork = fork(site, control.control(), source, diverged);
+            fork = fork(instance, control.control(), source, diverged);
         } catch (SQLException e) {
-            String problem = "what is lost can't be told: " + Sql.problem(e);
-            if (site.settings.keepDivergedWal != null) {
+            String problem = "could not determine which transactions were lost: " + Sql.problem(e);
+            if (instance.settings.keepDivergedWal != null) {
                 throw new IOException(problem, e);
             }
             LOG.log(System.Logger.Level.WARNING, problem);
@@ -136,7 +135,7 @@ public final class LostTransactionReport {
         if (fork == null) {
             return null;
         }
-        Report report = report(site, fork, control);
+        Report report = report(instance, fork, control);
         LOG.log(
                 report.count() == 0 && report.gap() == null
                         ? System.Logger.Level.INFO
@@ -146,49 +145,50 @@ public final class LostTransactionReport {
     }
 
     private static @Nullable Fork fork(
-            PostgresInstance site, ControlData control, ServerAddress source, boolean diverged)
+            PostgresInstance instance, ControlData control, ServerAddress source, boolean diverged)
             throws SQLException {
         Timeline ours = control.timeline();
         TimelineHistory known =
-                Objects.requireNonNullElse(site.data.history(ours), TimelineHistory.EMPTY);
-        // Only a clean end is known; what a crash or a standby has beyond is in the log alone.
+                Objects.requireNonNullElse(instance.data.history(ours), TimelineHistory.EMPTY);
+        // The end is known only after a clean shutdown. After a crash or on a standby, only the WAL
+        // shows it.
         Lsn end =
                 control.state() == ControlData.State.SHUT_DOWN
                         ? control.checkpoint()
                         : Lsn.of(Long.MAX_VALUE);
-        Sql.Target target = SourceCheck.replication(site, source);
+        Sql.Target target = SourceCheck.replication(instance, source);
         try (Connection connection = Sql.open(target)) {
             SourceHistory theirs = SourceHistory.read(connection);
             if (!theirs.systemId().equals(control.systemId().value())) {
                 return null;
             }
             Fork fork = Fork.between(ours, known, end, theirs.timeline(), theirs.history());
-            // Two promotions may have begun timelines of one number at one position.
+            // Two promotions may have started timelines with the same number at the same position.
             return fork == null && diverged && ours.equals(theirs.timeline()) && !known.isEmpty()
                     ? new Fork(ours, known.last().at())
                     : fork;
         }
     }
 
-    private static Report report(PostgresInstance site, Fork fork, ControlFile.Read control)
+    private static Report report(PostgresInstance instance, Fork fork, ControlFile.Read control)
             throws IOException, InterruptedException {
-        Path below = site.settings.keepDivergedWal;
-        Path folder = below == null ? null : folder(below, site, fork);
+        Path below = instance.settings.keepDivergedWal;
+        Path directory = below == null ? null : directory(below, instance, fork);
         Tally tally = new Tally();
         try (Writer list =
-                folder == null
+                directory == null
                         ? new StringWriter()
-                        : new BufferedWriter(Files.newBufferedWriter(folder.resolve(LIST)))) {
-            if (folder != null) {
+                        : new BufferedWriter(Files.newBufferedWriter(directory.resolve(LIST)))) {
+            if (directory != null) {
                 tally.list = list;
                 list.write("transaction\tcommit record\ttime\n");
             }
-            readFrom(site, fork, control, tally);
+            readFrom(instance, fork, control, tally);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        if (folder != null) {
-            keep(site, fork, end(tally, control.control()), control.segmentSize(), folder);
+        if (directory != null) {
+            keep(instance, fork, end(tally, control.control()), control.segmentSize(), directory);
         }
         return new Report(
                 fork,
@@ -198,10 +198,10 @@ public final class LostTransactionReport {
                 tally.firstAt,
                 tally.lastAt,
                 tally.gap,
-                folder);
+                directory);
     }
 
-    /// How far the log reaches that is to be kept.
+    /// Returns the end of the WAL to save.
     private static Lsn end(Tally tally, ControlData control) {
         if (tally.gap != null) {
             return Lsn.of(Long.MAX_VALUE);
@@ -210,24 +210,25 @@ public final class LostTransactionReport {
         return last != null && last.isAfter(control.checkpoint()) ? last : control.checkpoint();
     }
 
-    private static Path folder(Path below, PostgresInstance site, Fork fork) throws IOException {
+    private static Path directory(Path below, PostgresInstance instance, Fork fork)
+            throws IOException {
         Files.createDirectories(
                 below,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         String name =
-                site.settings.name
+                instance.settings.name
                         + "-timeline-"
                         + fork.timeline()
                         + "-"
                         + fork.at().toString().replace('/', '-');
-        Path folder = below.resolve(name);
-        for (int i = 2; Files.exists(folder); i++) {
-            folder = below.resolve(name + "-" + i);
+        Path directory = below.resolve(name);
+        for (int i = 2; Files.exists(directory); i++) {
+            directory = below.resolve(name + "-" + i);
         }
-        return Files.createDirectory(folder);
+        return Files.createDirectory(directory);
     }
 
-    /// Counts while the program reads; only the list grows with the log.
+    /// Counts commits as `pg_waldump` prints them. Only the list file grows with the WAL.
     private static final class Tally {
         private @Nullable Writer list;
         private long count;
@@ -260,31 +261,31 @@ public final class LostTransactionReport {
         }
     }
 
-    /// From the fork on this server may have been on more than one timeline.
+    /// This server may have been on several timelines after the divergence point.
     private static void readFrom(
-            PostgresInstance site, Fork fork, ControlFile.Read control, Tally tally)
+            PostgresInstance instance, Fork fork, ControlFile.Read control, Tally tally)
             throws InterruptedException {
         Lsn from = fork.at();
         Timeline present = control.control().timeline();
         long segment = control.segmentSize();
-        TimelineHistory history = site.data.history(present);
+        TimelineHistory history = instance.data.history(present);
         if (history != null) {
             for (TimelineHistory.Switch ended : history.switches()) {
                 if (!ended.parent().isBefore(fork.timeline()) && !ended.at().isBefore(from)) {
                     if (!from.equals(ended.at())) {
                         List<String> end = List.of("--end=" + ended.at());
-                        read(site, ended.parent(), from, end, ended.at(), segment, tally);
+                        read(instance, ended.parent(), from, end, ended.at(), segment, tally);
                     }
                     from = ended.at();
                 }
             }
         }
-        read(site, present, from, List.of(), control.control().checkpoint(), segment, tally);
+        read(instance, present, from, List.of(), control.control().checkpoint(), segment, tally);
     }
 
-    /// @param known the log reaches as far as this for certain
+    /// @param known a position that the WAL is known to reach
     private static void read(
-            PostgresInstance site,
+            PostgresInstance instance,
             Timeline timeline,
             Lsn from,
             List<String> end,
@@ -292,18 +293,18 @@ public final class LostTransactionReport {
             long segment,
             Tally tally)
             throws InterruptedException {
-        String program = site.data.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
+        String program = instance.data.version().atLeast(100_000) ? "pg_waldump" : "pg_xlogdump";
         Command command =
                 Command.of(
-                                site.binaries.path(program),
+                                instance.binaries.path(program),
                                 "--timeline=" + timeline.value(),
-                                "--path=" + site.data.walDirectory(),
+                                "--path=" + instance.data.walDirectory(),
                                 "--start=" + from,
                                 "--rmgr=Transaction")
                         .plus(end)
                         .with(Map.of("LANG", "C", "LC_ALL", "C", "TZ", "UTC"))
-                        .tellingOutput(tally::note);
-        CommandResult result = site.runner.run(command, READING_MAX);
+                        .onOutputLine(tally::note);
+        CommandResult result = instance.runner.run(command, READING_MAX);
         if (!result.succeeded() && reached(result, segment).isBefore(known)) {
             tally.gap = result.problem(program);
         }
@@ -322,13 +323,14 @@ public final class LostTransactionReport {
                 : Lsn.ZERO;
     }
 
-    private static void keep(PostgresInstance site, Fork fork, Lsn end, long segment, Path folder)
+    private static void keep(
+            PostgresInstance instance, Fork fork, Lsn end, long segment, Path directory)
             throws IOException {
         long first = fork.at().value() / segment;
         long last = end.value() / segment;
         long perPart = 0x1_0000_0000L / segment;
         List<Path> files;
-        try (Stream<Path> all = Files.list(site.data.walDirectory())) {
+        try (Stream<Path> all = Files.list(instance.data.walDirectory())) {
             files =
                     all.filter(
                                     file -> {
@@ -350,7 +352,7 @@ public final class LostTransactionReport {
                             .toList();
         }
         for (Path file : files) {
-            Files.copy(file, folder.resolve(file.getFileName()));
+            Files.copy(file, directory.resolve(file.getFileName()));
         }
     }
 }

@@ -34,7 +34,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Undoes what the local timeline has beyond the fork, by `pg_rewind`.
+/// Runs `pg_rewind` to discard the local changes after the divergence point.
 public final class Rewind {
 
     private static final System.Logger LOG = System.getLogger(Rewind.class.getName());
@@ -62,129 +62,138 @@ public final class Rewind {
         this.stop = stop;
     }
 
-    public TaskResult run(PostgresInstance site, Upstream source, TaskProgress progress)
+    public TaskResult run(PostgresInstance instance, Upstream source, TaskProgress progress)
             throws InterruptedException {
-        ServerAddress given = RecoverySettings.address(source, site.settings);
-        String missing = site.binaries.missing("pg_rewind");
+        ServerAddress given = RecoverySettings.address(source, instance.settings);
+        String missing = instance.binaries.missing("pg_rewind");
         if (given == null || missing != null) {
             return new TaskResult.Failed(
                     missing != null ? missing : "there is no source to rewind from", given == null);
         }
-        String left = OrphanedProcesses.on(site);
+        String left = OrphanedProcesses.on(instance);
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
-        String inconsistent = StartObstacles.inconsistent(site);
+        String inconsistent = StartObstacles.inconsistent(instance);
         if (inconsistent != null) {
             return new TaskResult.Failed(inconsistent, false);
         }
-        ServerAddress address = SourceCheck.primaryOf(site, given);
+        ServerAddress address = SourceCheck.primaryOf(instance, given);
         try {
-            // Before the stop: a standby that can't be rewound can still serve reads.
-            String gate = SourceCheck.notCheckpointed(site, address);
+            // Check before stopping: a standby that cannot be rewound can still serve reads.
+            String gate = SourceCheck.notCheckpointed(instance, address);
             if (gate != null) {
                 return new TaskResult.Failed(gate, true);
             }
         } catch (SQLException e) {
             return new TaskResult.Failed(
-                    "the rewind role can't query the source: " + Sql.problem(e), true);
+                    "the rewind role could not query the source: " + Sql.problem(e), true);
         }
         TaskResult stopped =
                 stop.stop(
-                        site,
+                        instance,
                         new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
                         progress);
         if (!stopped.succeeded()) {
             return stopped;
         }
-        ArchiveCommands archive = new ArchiveCommands(site);
+        ArchiveCommands archive = new ArchiveCommands(instance);
         archive.archiveReady();
         LostTransactionReport.Report lost;
         try {
-            lost = LostTransactionReport.save(site, address, true);
+            lost = LostTransactionReport.save(instance, address, true);
         } catch (IOException e) {
             return new TaskResult.Failed(
-                    "not rewinding: postgresql.keep_diverged_wal is set, and the WAL can't be kept: "
+                    "not rewinding: postgresql.keep_diverged_wal is set, but the WAL "
+                            + "could not be saved: "
                             + e.getMessage(),
                     true);
         }
-        TaskResult unclean = shutDownCleanly(site);
+        TaskResult unclean = shutDownCleanly(instance);
         if (unclean != null) {
             return unclean;
         }
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
-                ToolLogin.to(site, address, site.rewindRole(), site.settings.database)) {
-            site.intents.write(Intent.of(Intent.Kind.REWIND, site.version().majorText(), Map.of()));
-            CommandResult result = rewind(site, source, login, archive);
+                ToolLogin.to(
+                        instance, address, instance.rewindRole(), instance.settings.database)) {
+            instance.intents.write(
+                    Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
+            CommandResult result = rewind(instance, source, login, archive);
             return result.succeeded()
-                    ? succeeded(site, lost, progress)
-                    : failed(site, address, result);
+                    ? succeeded(instance, lost, progress)
+                    : failed(instance, address, result);
         } catch (IOException e) {
-            return new TaskResult.Failed("pg_rewind could not be run: " + e, true);
+            return new TaskResult.Failed("could not run pg_rewind: " + e, true);
         }
     }
 
-    /// A standby that was killed: `pg_rewind` takes only data that was shut down, and nothing
-    /// recovers it for that while it is marked as a standby.
+    /// Recovers a standby that was killed. `pg_rewind` requires a clean shutdown, and cannot
+    /// recover data that is marked as a standby.
     ///
-    /// @return the failure; null when all is well
-    private @Nullable TaskResult shutDownCleanly(PostgresInstance site)
+    /// @return the failure; null on success
+    private @Nullable TaskResult shutDownCleanly(PostgresInstance instance)
             throws InterruptedException {
-        ControlData control = site.control.read(CONTROL_WAIT);
+        ControlData control = instance.control.read(CONTROL_WAIT);
         if (control == null || control.state() != ControlData.State.IN_ARCHIVE_RECOVERY) {
             return null;
         }
-        TaskResult recovered = CrashRecovery.run(site, memory);
+        TaskResult recovered = CrashRecovery.run(instance, memory);
         try {
-            site.files.markStandby(site.version());
+            instance.files.markStandby(instance.version());
         } catch (IOException e) {
-            return new TaskResult.Failed("the data can't be marked as a standby's: " + e, true);
+            return new TaskResult.Failed(
+                    "could not mark the data directory as a standby: " + e, true);
         }
         return recovered.succeeded() ? null : recovered;
     }
 
     private CommandResult rewind(
-            PostgresInstance site, Upstream source, ToolLogin login, ArchiveCommands archive)
+            PostgresInstance instance, Upstream source, ToolLogin login, ArchiveCommands archive)
             throws InterruptedException {
-        PgVersion version = site.version();
-        boolean ownConfig = !site.settings.configDir.equals(site.data.root());
-        // It reads what was written for the last start: nothing for that of a primary.
+        PgVersion version = instance.version();
+        boolean ownConfig = !instance.settings.configDir.equals(instance.data.root());
+        // pg_rewind reads the configuration of the last start, which has no restore_command for a
+        // primary.
         boolean restoresItself =
                 (version.atLeast(150_000) || (version.atLeast(130_000) && !ownConfig))
-                        && !site.configured("restore_command").isEmpty();
+                        && !instance.configured("restore_command").isEmpty();
         String restore =
                 RecoverySettings.standby(
-                                site.settings, memory.cluster, version, source, memory.leading)
+                                instance.settings, memory.cluster, version, source, memory.leading)
                         .parameters()
                         .getOrDefault("restore_command", "");
-        List<String> argv = new ArrayList<>(List.of(site.binaries.path("pg_rewind")));
+        List<String> argv = new ArrayList<>(List.of(instance.binaries.path("pg_rewind")));
         if (restoresItself) {
             argv.add("--restore-target-wal");
         }
         if (version.atLeast(150_000)) {
-            argv.add("--config-file=" + site.files.conf());
+            argv.add("--config-file=" + instance.files.conf());
         }
         argv.addAll(
-                List.of("-D", site.data.root().toString(), "--source-server", login.conninfo()));
-        site.settings
+                List.of(
+                        "-D",
+                        instance.data.root().toString(),
+                        "--source-server",
+                        login.conninfo()));
+        instance.settings
                 .rewindOptions
                 .forbidden(FORBIDDEN)
                 .forEach(name ->
                         LOG.log(
                                 System.Logger.Level.ERROR,
-                                "postgresql.rewind: option {0} can''t be given: left out",
+                                "postgresql.rewind: option {0} is not allowed and is ignored",
                                 name));
-        argv.addAll(site.settings.rewindOptions.arguments(FORBIDDEN));
+        argv.addAll(instance.settings.rewindOptions.arguments(FORBIDDEN));
         Command command =
                 Command.of(argv)
                         .with(login.environment())
                         .with("LANG", "C")
                         .with("LC_ALL", "C")
                         .with("PGOPTIONS", "-c statement_timeout=0");
-        // Half a rewind leaves data that only a new copy mends: when the agent is to end, it goes
-        // on, and the next agent waits for it.
-        CommandResult result = site.runner.runToItsEnd(command);
+        // An interrupted rewind requires a new clone. So pg_rewind keeps running if the agent
+        // exits, and the next agent waits for it.
+        CommandResult result = instance.runner.runToCompletion(command);
         Set<String> fetched = new HashSet<>();
         while (!result.succeeded()
                 && !restoresItself
@@ -194,25 +203,25 @@ public final class Rewind {
             if (!m.find() || !fetched.add(m.group(1)) || !archive.restore(restore, m.group(1))) {
                 break;
             }
-            result = site.runner.runToItsEnd(command);
+            result = instance.runner.runToCompletion(command);
         }
         LOG.log(System.Logger.Level.INFO, "pg_rewind: {0}", (result.out() + result.err()).strip());
         return result;
     }
 
     private TaskResult succeeded(
-            PostgresInstance site,
+            PostgresInstance instance,
             LostTransactionReport.@Nullable Report lost,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        if (!site.data.version().atLeast(110_000)) {
-            // Until then the program brings the source's slots along, which would keep WAL for
-            // ever.
-            site.data.dropSlots();
+        if (!instance.data.version().atLeast(110_000)) {
+            // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
+            // forever.
+            instance.data.dropSlots();
         }
-        site.files.markStandby(site.version());
-        Files.deleteIfExists(site.data.file("promote"));
-        site.intents.delete();
+        instance.files.markStandby(instance.version());
+        Files.deleteIfExists(instance.data.file("promote"));
+        instance.intents.delete();
         memory.wasPrimary = false;
         memory.lastFailure = null;
         progress.state(PostgresState.STOPPED);
@@ -221,16 +230,16 @@ public final class Rewind {
 
     /// Another attempt may work if the data is unchanged and the source was the cause.
     private static TaskResult failed(
-            PostgresInstance site, ServerAddress address, CommandResult result)
+            PostgresInstance instance, ServerAddress address, CommandResult result)
             throws IOException, InterruptedException {
         String problem = result.problem("pg_rewind");
-        if (site.intents.kind() == Intent.Kind.REWIND) {
+        if (instance.intents.kind() == Intent.Kind.REWIND) {
             return new TaskResult.Failed(problem, false);
         }
-        site.intents.delete();
-        boolean usable = site.control.read(CONTROL_WAIT) != null;
+        instance.intents.delete();
+        boolean usable = instance.control.read(CONTROL_WAIT) != null;
         try {
-            boolean healthy = SourceCheck.refusal(site, address) == null;
+            boolean healthy = SourceCheck.refusal(instance, address) == null;
             return new TaskResult.Failed(problem, usable && !healthy);
         } catch (SQLException e) {
             return new TaskResult.Failed(problem, usable);

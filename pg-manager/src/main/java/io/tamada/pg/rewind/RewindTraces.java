@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 
-/// How far a `pg_rewind` got, from the modification times of the files.
+/// Determines from file modification times how far `pg_rewind` got.
 ///
-/// It changes nothing until it has read all WAL. Then it copies the files that are no relations in
-/// the order of their paths, which starts with `base/1` and `global`. At the end it writes
-/// `backup_label` and then the control file.
+/// `pg_rewind` changes nothing until it has read all WAL. It then copies the non-relation files in
+/// path order, starting with `base/1` and `global`. Finally it writes `backup_label` and then the
+/// control file.
 public final class RewindTraces {
 
     private RewindTraces() {}

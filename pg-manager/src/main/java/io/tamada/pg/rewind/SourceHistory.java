@@ -10,23 +10,23 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/// What a server tells of its timelines to whoever may replicate from it.
+/// A server's timeline history, read over a replication connection.
 ///
-/// @param systemId of its cluster
-/// @param timeline the one it is on
-/// @param history how it got there
-/// @param position how much WAL it has
+/// @param systemId the system identifier of its cluster
+/// @param timeline its current timeline
+/// @param history the history of that timeline
+/// @param position its current WAL position
 public record SourceHistory(
         String systemId, Timeline timeline, TimelineHistory history, Lsn position) {
 
-    /// What `IDENTIFY_SYSTEM` answers.
+    /// The result of `IDENTIFY_SYSTEM`.
     public record Identity(String systemId, Timeline timeline, Lsn position) {
 
         public static Identity of(Connection connection) throws SQLException {
             try (Statement statement = connection.createStatement();
                     ResultSet system = statement.executeQuery("IDENTIFY_SYSTEM")) {
                 if (!system.next()) {
-                    throw new SQLException("the server said nothing of its timeline");
+                    throw new SQLException("IDENTIFY_SYSTEM returned no rows");
                 }
                 return new Identity(
                         String.valueOf(system.getString("systemid")),
@@ -36,7 +36,7 @@ public record SourceHistory(
         }
     }
 
-    /// @param connection that takes replication commands
+    /// @param connection a replication connection
     static SourceHistory read(Connection connection) throws SQLException {
         Identity identity = Identity.of(connection);
         try (Statement statement = connection.createStatement()) {

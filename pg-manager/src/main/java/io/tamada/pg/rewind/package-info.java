@@ -1,4 +1,4 @@
-/// Detects divergence, and undoes it.
+/// Detects timeline divergence and rewinds the data.
 @NullMarked
 package io.tamada.pg.rewind;
 

@@ -16,28 +16,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Archives and fetches WAL by the server's own commands while the server is down.
+/// Runs the server's `archive_command` and `restore_command` while the server is stopped.
 public final class ArchiveCommands {
 
     private static final System.Logger LOG = System.getLogger(ArchiveCommands.class.getName());
     private static final Pattern READY =
             Pattern.compile("([0-9A-F]{24}(\\.partial)?|[0-9A-F]{8}\\.history)\\.ready");
 
-    /// A history comes first: nobody else may have it, and without it a later recovery ends on the
-    /// timeline before.
+    /// History files come first: no other member may have them, and without them a later recovery
+    /// ends on the previous timeline.
     private static final Comparator<Path> ORDER =
             Comparator.comparing((Path file) -> !file.toString().contains(".history"))
                     .thenComparing(Comparator.naturalOrder());
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
 
-    private final PostgresInstance site;
+    private final PostgresInstance instance;
 
-    public ArchiveCommands(PostgresInstance site) {
-        this.site = site;
+    public ArchiveCommands(PostgresInstance instance) {
+        this.instance = instance;
     }
 
-    /// Sends what waits to the archive, before a rewind or a recovery makes it vanish.
+    /// Archives pending WAL before a rewind or crash recovery removes it.
     public void archiveReady() throws InterruptedException {
         String command = command();
         String problem = command.isEmpty() ? null : archiveReady(command);
@@ -46,40 +46,40 @@ public final class ArchiveCommands {
         }
     }
 
-    /// Archives everything up to the shutdown checkpoint of the stopped server. PostgreSQL leaves
-    /// the segment of that record out, and a cluster fed from the archive would be promoted before
-    /// it.
+    /// Archives all WAL up to the shutdown checkpoint of the stopped server. PostgreSQL does not
+    /// archive the segment with that record, so a cluster that restores from the archive would be
+    /// promoted without it.
     ///
-    /// @return null when it is archived or nothing is, else the reason
+    /// @return null on success or if archiving is off, otherwise the reason
     @Nullable String archiveShutdownCheckpoint() throws IOException, InterruptedException {
         if (!isOn()) {
             return null;
         }
         String command = command();
         if (command.isEmpty()) {
-            return site.configured("archive_library").isEmpty()
+            return instance.configured("archive_library").isEmpty()
                     ? null
-                    : "the agent can't run archive_library";
+                    : "the agent cannot run archive_library";
         }
-        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
         String segment =
                 control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
         if (control == null || segment == null || control.control().shutdown() == null) {
-            return "PostgreSQL has written no shutdown checkpoint";
+            return "PostgreSQL did not write a shutdown checkpoint";
         }
         // The segment must never be continued on this timeline.
-        site.files.markStandby(site.version());
+        instance.files.markStandby(instance.version());
         String problem = archiveReady(command);
         return problem != null ? problem : archive(command, segment);
     }
 
     private boolean isOn() throws InterruptedException {
-        return Set.of("on", "always").contains(site.configured("archive_mode"));
+        return Set.of("on", "always").contains(instance.configured("archive_mode"));
     }
 
-    /// Empty when no command archives.
+    /// Returns the `archive_command`; empty if there is none or archiving is off.
     private String command() throws InterruptedException {
-        String command = isOn() ? site.configured("archive_command") : "";
+        String command = isOn() ? instance.configured("archive_command") : "";
         return command.equals("(disabled)") ? "" : command;
     }
 
@@ -98,15 +98,14 @@ public final class ArchiveCommands {
             }
             return null;
         } catch (IOException e) {
-            return "WAL could not be archived: " + e;
+            return "could not archive WAL: " + e;
         }
     }
 
-    /// The output of the command stays out of the answer, which is published and may hold no
-    /// secret.
+    /// The result omits the command's output, because it is published and must contain no secrets.
     private @Nullable String archive(String command, String wal)
             throws IOException, InterruptedException {
-        CommandResult result = execute(command, wal, site.settings.startTimeout);
+        CommandResult result = execute(command, wal, instance.settings.startTimeout);
         if (!result.succeeded()) {
             return new CommandResult(result.exitCode(), "", "")
                     .problem("archive_command for " + wal);
@@ -117,7 +116,7 @@ public final class ArchiveCommands {
     }
 
     private Path status() {
-        return site.data.walDirectory().resolve("archive_status");
+        return instance.data.walDirectory().resolve("archive_status");
     }
 
     public boolean restore(String command, String wal) throws InterruptedException {
@@ -126,8 +125,9 @@ public final class ArchiveCommands {
 
     private CommandResult execute(String command, String wal, Duration timeout)
             throws InterruptedException {
-        String line = fill(command, wal, site.data.walDirectory().resolve(wal).toString());
-        return site.runner.run(Command.of("/bin/sh", "-c", line).in(site.data.root()), timeout);
+        String line = fill(command, wal, instance.data.walDirectory().resolve(wal).toString());
+        return instance.runner.run(
+                Command.of("/bin/sh", "-c", line).in(instance.data.root()), timeout);
     }
 
     /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.

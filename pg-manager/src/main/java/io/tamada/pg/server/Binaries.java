@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's programs on this machine.
+/// Locates the PostgreSQL binaries on this host.
 public final class Binaries {
 
     public static final Duration QUICK = Duration.ofSeconds(10);
@@ -26,7 +26,7 @@ public final class Binaries {
         names = settings.binNames;
     }
 
-    /// Where a program is; its bare name when it is to be found by the system.
+    /// Returns the path of a binary, or only its name if it is looked up on the PATH.
     public String path(String program) {
         String name = names.getOrDefault(program, program);
         return binDir == null ? name : binDir.resolve(name).toString();
@@ -36,17 +36,18 @@ public final class Binaries {
         return names.getOrDefault(program, program);
     }
 
-    /// Null when the program can be run, else a sentence that says what to do.
+    /// Returns null if the binary is executable, otherwise the problem and its remedy.
     public @Nullable String missing(String program) {
         String name = names.getOrDefault(program, program);
         if (binDir != null) {
             return Files.isExecutable(binDir.resolve(name))
                     ? null
-                    : "there is no program "
+                    : "executable "
                             + name
-                            + " in "
+                            + " not found in "
                             + binDir
-                            + ": set postgresql.bin_dir to the directory that holds PostgreSQL's programs";
+                            + ": set postgresql.bin_dir to the directory that contains the "
+                            + "PostgreSQL binaries";
         }
         String path = System.getenv("PATH");
         for (String directory : (path == null ? "" : path).split(File.pathSeparator, -1)) {
@@ -54,21 +55,22 @@ public final class Binaries {
                 return null;
             }
         }
-        return "there is no program "
+        return "executable "
                 + name
-                + " on the PATH: install PostgreSQL's server package or set postgresql.bin_dir to its programs";
+                + " not found on the PATH: install the PostgreSQL server package or "
+                + "set postgresql.bin_dir";
     }
 
-    /// The version of `postgres`; unknown when it can't be run.
+    /// The version of `postgres`; unknown when it cannot be run.
     public PgVersion version(CommandRunner runner) throws InterruptedException {
         PgVersion known = version;
         return known != null ? known : versionNow(runner);
     }
 
-    /// The same, asked again: others may have been installed in its place.
+    /// Reads the version again, because the binaries may have been replaced.
     PgVersion versionNow(CommandRunner runner) throws InterruptedException {
-        CommandResult told = runner.run(Command.of(path("postgres"), "--version"), QUICK);
-        PgVersion found = told.succeeded() ? PgVersion.parse(told.out()) : PgVersion.UNKNOWN;
+        CommandResult result = runner.run(Command.of(path("postgres"), "--version"), QUICK);
+        PgVersion found = result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
         if (found.isKnown()) {
             version = found;
         }

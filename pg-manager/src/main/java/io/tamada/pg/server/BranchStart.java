@@ -14,20 +14,20 @@ import java.sql.SQLTimeoutException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a server wrote first on its timeline.
+/// The first WAL that a server wrote on its timeline.
 ///
-/// Two standbys with equal positions may both be promoted, one after the other. Their timelines
-/// have the same number and began at the same position, so that neither PostgreSQL nor its history
-/// files tell them apart. But each begins with a record that holds the moment of the promotion.
+/// Two standbys at the same position can be promoted one after the other. Their timelines then have
+/// the same number and start position, so neither PostgreSQL nor the history files distinguish
+/// them. But each starts with a record that contains the timestamp of the promotion.
 public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
 
-    /// More than the first record takes.
+    /// More than the size of the first record.
     private static final int ENOUGH = 512;
 
-    /// Whether the local log goes on after the fork in another way than the source's; false where
-    /// it can't be told: nothing is written yet, or the files are gone.
+    /// Whether the local WAL differs from the source's after the timeline switch. Returns false if
+    /// nothing is written yet or the segments have been removed.
     ///
-    /// @param replication a connection to the source, which is of no use afterwards
+    /// @param replication a connection to the source; unusable afterwards
     public boolean differs(DataDirectory data, long segmentSize, Connection replication)
             throws SQLException, InterruptedException {
         long offset = fork.value() % segmentSize;
@@ -43,7 +43,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
             ByteBuffer theirs = WalStream.read(replication, timeline, fork, length);
             if (theirs == null) {
                 throw new SQLTimeoutException(
-                        "the start of timeline " + timeline + " did not arrive in time");
+                        "timed out reading the start of timeline " + timeline);
             }
             return !theirs.equals(ours);
         } catch (SQLException e) {
@@ -54,7 +54,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
         }
     }
 
-    /// The name of the file of the log that holds the fork.
+    /// Returns the name of the WAL segment that contains the timeline switch.
     public String fileName(long segmentSize) {
         long number = fork.value() / segmentSize;
         long perPart = 0x1_0000_0000L / segmentSize;

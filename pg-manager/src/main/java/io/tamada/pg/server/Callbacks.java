@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the user's commands when something happened to the server; nobody waits for them.
+/// Runs the user's callback commands asynchronously.
 ///
-/// A new one ends the one that runs and takes its place, and of those that wait only the newest is
-/// run; `on_reload` has a place of its own and disturbs nobody else.
+/// A new callback kills the running one, and only the newest waiting callback runs. `on_reload` has
+/// its own queue and does not affect the other callbacks.
 public final class Callbacks {
 
     private static final System.Logger LOG = System.getLogger(Callbacks.class.getName());
@@ -34,14 +34,14 @@ public final class Callbacks {
     }
 
     private final CommandRunner runner;
-    private final Place ordinary = new Place();
-    private final Place reloads = new Place();
+    private final Lane ordinary = new Lane();
+    private final Lane reloads = new Lane();
 
     public Callbacks(CommandRunner runner) {
         this.runner = runner;
     }
 
-    /// Whether a script would get the same word for both.
+    /// Whether a callback would get the same role argument for both roles.
     public static boolean isSameRole(MemberRole one, MemberRole other) {
         return one == other || (one.isPrimary() && other.isPrimary());
     }
@@ -69,12 +69,12 @@ public final class Callbacks {
                 .put(new Call(event, Command.of(argv), settings.startTimeout));
     }
 
-    /// What became of the newest commands that could not do their work, each a sentence for
-    /// operators. Exit codes don't count, since many scripts take no care of theirs, and neither
-    /// does what is no longer configured.
+    /// Returns the problems of the most recent callbacks, for operators. Exit codes are ignored,
+    /// because many scripts do not set them reliably. So are callbacks that are no longer
+    /// configured.
     public List<String> problems(ServerSettings settings) {
         return Stream.of(ordinary, reloads)
-                .flatMap(place -> place.problem.stream())
+                .flatMap(lane -> lane.problem.stream())
                 .filter(problem -> settings.callbacks.get(problem.event().text()) != null)
                 .map(Problem::text)
                 .toList();
@@ -82,8 +82,8 @@ public final class Callbacks {
 
     private record Problem(Event event, String text) {}
 
-    /// @param patience after that people are told that it hasn't ended
-    private record Call(Event event, Command command, Duration patience) {
+    /// @param timeout the run time after which the callback is reported as a problem
+    private record Call(Event event, Command command, Duration timeout) {
         @Override
         public String toString() {
             return "postgresql.callbacks." + event.text() + ": " + command.program();
@@ -92,8 +92,8 @@ public final class Callbacks {
 
     private record Running(Call call, Process process) {}
 
-    /// Room for one running command and one that waits for its end.
-    private final class Place {
+    /// Holds one running callback and at most one waiting callback.
+    private final class Lane {
         private @Nullable Running running;
         private @Nullable Call waiting;
         private boolean busy;
@@ -104,7 +104,7 @@ public final class Callbacks {
             killRunning();
             if (!busy) {
                 busy = true;
-                // Begun when this returns: of its own stop the agent tells just before it ends.
+                // Start it before returning: the agent calls on_stop just before it exits.
                 Running first = next();
                 Thread.ofVirtual()
                         .name("callback-" + call.event().text())
@@ -125,7 +125,7 @@ public final class Callbacks {
                     if (code != 0) {
                         LOG.log(
                                 System.Logger.Level.WARNING,
-                                each.call() + " ended with exit code " + code);
+                                each.call() + " exited with code " + code);
                     }
                 } catch (InterruptedException e) {
                     return;
@@ -134,16 +134,16 @@ public final class Callbacks {
         }
 
         private int awaitEnd(Running each) throws InterruptedException {
-            Duration patience = each.call().patience();
-            if (!each.process().waitFor(patience)) {
-                tell(each.call(), " has not ended in " + patience.toSeconds() + " seconds");
+            Duration timeout = each.call().timeout();
+            if (!each.process().waitFor(timeout)) {
+                report(each.call(), " is still running after " + timeout.toSeconds() + " seconds");
             }
             int code = each.process().waitFor();
             problem = Optional.empty();
             return code;
         }
 
-        private void tell(Call call, String what) {
+        private void report(Call call, String what) {
             LOG.log(System.Logger.Level.WARNING, call + what);
             problem = Optional.of(new Problem(call.event(), call + what));
         }
@@ -158,7 +158,7 @@ public final class Callbacks {
                     running = new Running(call, runner.startSilently(call.command()));
                     return running;
                 } catch (IOException e) {
-                    tell(call, " can't be started: " + e.getMessage());
+                    report(call, " could not be started: " + e.getMessage());
                 }
             }
             busy = false;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Tells those who want to know that the server changed, and watches the processes whose end means
-/// so.
+/// Notifies listeners of server state changes, and watches the processes whose exit is such a
+/// change.
 public final class Changes implements AutoCloseable {
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -16,13 +16,13 @@ public final class Changes implements AutoCloseable {
     private @Nullable ExitWatch receiver;
 
     public Subscription listen(Runnable listener) {
-        // A wrapper of its own, so that one listener may subscribe twice.
+        // A separate wrapper lets one listener subscribe twice.
         Runnable entry = () -> listener.run();
         listeners.add(entry);
         return () -> listeners.remove(entry);
     }
 
-    public void tell() {
+    public void notifyListeners() {
         listeners.forEach(Runnable::run);
     }
 
@@ -30,7 +30,7 @@ public final class Changes implements AutoCloseable {
         postmaster = watched(postmaster, process);
     }
 
-    /// The end of the WAL receiver is the end of the stream.
+    /// Streaming ends when the WAL receiver exits.
     public synchronized void watchReceiver(@Nullable OsProcess process) {
         if (process != null) {
             receiver = watched(receiver, process);
@@ -44,7 +44,7 @@ public final class Changes implements AutoCloseable {
             }
             current.close();
         }
-        return ExitWatch.on(process, this::tell);
+        return ExitWatch.on(process, this::notifyListeners);
     }
 
     @Override

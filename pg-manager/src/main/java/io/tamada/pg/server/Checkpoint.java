@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/// A `CHECKPOINT` statement. It may take hours, so it has a session of its own.
+/// Runs a `CHECKPOINT` statement. It may take hours, so it uses its own session.
 public final class Checkpoint {
 
     private static final System.Logger LOG = System.getLogger(Checkpoint.class.getName());
@@ -19,22 +19,23 @@ public final class Checkpoint {
 
     private Checkpoint() {}
 
-    /// Waits for a checkpoint. When the wait ends early, the statement is cancelled on the server.
+    /// Runs a checkpoint and waits for it. Cancels the statement on the server if the wait ends
+    /// early.
     ///
-    /// @param atMost null for as long as it takes
-    /// @param giveUp is asked several times a second
-    /// @return false when it failed or was given up
+    /// @param atMost the timeout; null for the maximum
+    /// @param giveUp polled several times per second; true ends the wait
+    /// @return false if the checkpoint failed or the wait ended early
     public static boolean run(Sql.Target target, @Nullable Duration atMost, BooleanSupplier giveUp)
             throws InterruptedException {
         Duration limit = Objects.requireNonNullElse(atMost, TIMEOUT_MAX);
         long end = System.nanoTime() + limit.toNanos();
         Connection connection;
         try {
-            connection = Sql.open(target.patient(limit.plusSeconds(1)));
+            connection = Sql.open(target.withTimeout(limit.plusSeconds(1)));
         } catch (SQLException e) {
             return failed(e);
         }
-        // A thread of its own, because waiting for the driver can't be interrupted.
+        // Use a separate thread, because a driver call cannot be interrupted.
         AtomicBoolean done = new AtomicBoolean();
         Thread worker =
                 Thread.ofVirtual().name("checkpoint").start(() -> done.set(execute(connection)));
@@ -73,7 +74,7 @@ public final class Checkpoint {
         try {
             connection.unwrap(PGConnection.class).cancelQuery();
         } catch (SQLException e) {
-            // It has ended meanwhile.
+            // The statement has already ended.
         }
         Sql.abort(connection);
     }

@@ -5,22 +5,24 @@ import io.tamada.pg.process.OsProcess;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// The process of a server that lets its sessions know whether commits wait for standbys at all.
+/// Tracks the checkpointer, the process that enables synchronous waits for all sessions.
 ///
-/// It does so when it reads the configuration, and during an immediate checkpoint it reads none, be
-/// it for minutes. Until then commits are acknowledged at once, although
-/// `synchronous_standby_names` has its new value and the standbys are shown as synchronous.
+/// It enables them when it reloads the configuration, which it does not do during an immediate
+/// checkpoint, even one that lasts minutes. Until then commits are acknowledged immediately,
+/// although `synchronous_standby_names` has its new value and the standbys are shown as
+/// synchronous.
 public final class Checkpointer {
 
-    /// It has read the configuration at the start of the server or of a completed checkpoint.
+    /// The checkpointer has read the configuration at server start or at the start of a completed
+    /// checkpoint.
     private static final String HAS_READ =
             """
             SELECT pg_conf_load_time() <= pg_postmaster_start_time()
               OR (NOT pg_is_in_recovery() AND pg_conf_load_time() < checkpoint_time) FROM pg_control_checkpoint()\
             """;
 
-    /// It sleeps at these two places right after it has read the configuration. Before PostgreSQL
-    /// 15 the second has no wait event.
+    /// It sleeps in these two wait events right after reading the configuration. The second does
+    /// not exist before PostgreSQL 15.
     private static final String RESTS =
             """
             SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'
@@ -28,48 +30,50 @@ public final class Checkpointer {
                 OR (wait_event IS NULL AND current_setting('server_version_num')::int < 150000))\
             """;
 
-    /// It has not been seen to have read any names since the server was without them, or since this
-    /// agent started.
+    /// True until the checkpointer is known to have read a non-empty value, since the value was
+    /// last empty or since this agent started.
     private volatile boolean behind = true;
 
-    /// A server is started: all its processes begin with these names.
+    /// Records a server start: all its processes begin with these names.
     public void startsWith(String names) {
         behind = names.isEmpty();
     }
 
-    /// A session has shown these names. That counts, not what was ordered: any reload may be the
-    /// one that brings them.
+    /// Records the names that a session shows. The ordered value is not used, because any reload
+    /// may be the one that applies it.
     public void sessionHas(String names) {
         if (names.isEmpty()) {
             behind = true;
         }
     }
 
-    /// Whether commits may not wait yet for the names that a session has shown.
+    /// Whether commits might not yet wait for the names that a session shows.
     public boolean mayIgnore(String names) {
         return behind && !names.isEmpty();
     }
 
-    /// Checks whether it has read the names that a session has shown.
-    public boolean hasCaughtUp(PostgresInstance site) throws SQLException {
-        boolean caughtUp = "t".equals(site.sql.one(HAS_READ)) || rests(site);
+    /// Checks whether the checkpointer has read the names that a session shows.
+    public boolean hasCaughtUp(PostgresInstance instance) throws SQLException {
+        boolean caughtUp = "t".equals(instance.sql.one(HAS_READ)) || rests(instance);
         behind = !caughtUp;
         return caughtUp;
     }
 
-    private static boolean rests(PostgresInstance site) throws SQLException {
+    private static boolean rests(PostgresInstance instance) throws SQLException {
         OsProcess process =
-                site.data.version().atLeast(100_000) ? byWaitEvent(site) : byTitle(site);
-        // With a child it waits for archive_cleanup_command.
+                instance.data.version().atLeast(100_000)
+                        ? byWaitEvent(instance)
+                        : byTitle(instance);
+        // If it has a child, it is waiting for archive_cleanup_command.
         return process != null && process.isSleeping() && process.children().isEmpty();
     }
 
-    private static @Nullable OsProcess byWaitEvent(PostgresInstance site) throws SQLException {
-        String pid = site.sql.one(RESTS);
+    private static @Nullable OsProcess byWaitEvent(PostgresInstance instance) throws SQLException {
+        String pid = instance.sql.one(RESTS);
         return pid == null ? null : OsProcess.of(Long.parseLong(pid));
     }
 
-    private static @Nullable OsProcess byTitle(PostgresInstance site) {
-        return ServerProcesses.checkpointer(site).stream().findFirst().orElse(null);
+    private static @Nullable OsProcess byTitle(PostgresInstance instance) {
+        return ServerProcesses.checkpointer(instance).stream().findFirst().orElse(null);
     }
 }

@@ -8,56 +8,61 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Removes those lock files of a killed server that PostgreSQL would leave to a person.
+/// Removes stale lock files of a killed server that PostgreSQL does not remove itself.
 ///
-/// It makes such a file and fills it in two steps, and refuses to start for as long as one names no
-/// process, or any that lives. Source: `CreateLockFile` in its `miscinit.c`.
+/// PostgreSQL creates and fills a lock file in two steps. It refuses to start if the file contains
+/// no PID, or the PID of any live process. Source: `CreateLockFile` in `miscinit.c`.
 public final class LockFiles {
 
     private static final System.Logger LOG = System.getLogger(LockFiles.class.getName());
 
-    private final PostgresInstance site;
+    private final PostgresInstance instance;
 
-    public LockFiles(PostgresInstance site) {
-        this.site = site;
+    public LockFiles(PostgresInstance instance) {
+        this.instance = instance;
     }
 
-    /// Removes a `postmaster.pid` that was never filled. Any other stays: by it PostgreSQL finds
-    /// out whether the last server's shared memory is still in use.
+    /// Removes a `postmaster.pid` that contains no PID. Any other is kept, because PostgreSQL uses
+    /// it to check whether the old shared memory is still in use.
     public void releaseData() {
-        removeIf(site.data.file("postmaster.pid"), LockFiles::namesNobody);
+        removeIf(instance.data.file("postmaster.pid"), LockFiles::hasNoPid);
     }
 
-    /// Removes the locks of the sockets that the server is about to make, but another server's.
+    /// Removes the lock files of the sockets that the server will create, unless they belong to
+    /// another server.
     void releaseSockets() throws InterruptedException {
-        String name = ".s.PGSQL." + site.settings.listen.firstPort() + ".lock";
-        for (String directory : site.configured("unix_socket_directories").split(",", -1)) {
+        String name = ".s.PGSQL." + instance.settings.listen.firstPort() + ".lock";
+        for (String directory : instance.configured("unix_socket_directories").split(",", -1)) {
             removeIf(
-                    site.data.root().resolve(directory.strip().replace("\"", "")).resolve(name),
-                    lines -> namesNobody(lines) || namesThisData(lines));
+                    instance.data.root().resolve(directory.strip().replace("\"", "")).resolve(name),
+                    lines -> hasNoPid(lines) || namesThisData(lines));
         }
     }
 
-    private static boolean namesNobody(List<String> lines) {
+    private static boolean hasNoPid(List<String> lines) {
         return PostmasterFile.parse(lines) == null;
     }
 
     private boolean namesThisData(List<String> lines) {
-        return lines.size() > 1 && lines.get(1).equals(site.data.root().toString());
+        return lines.size() > 1 && lines.get(1).equals(instance.data.root().toString());
     }
 
     private void removeIf(Path file, Predicate<List<String>> abandoned) {
         try {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-            // In this order: a server works in its data directory before it makes any lock.
-            if (abandoned.test(text.lines().toList()) && site.postmaster.family().isEmpty()) {
+            // Read the file first: a server enters its data directory before it creates any lock
+            // file.
+            if (abandoned.test(text.lines().toList()) && instance.postmaster.family().isEmpty()) {
                 Files.delete(file);
-                LOG.log(System.Logger.Level.INFO, "Removed {0}: its server is gone", file);
+                LOG.log(System.Logger.Level.INFO, "Removed stale lock file {0}", file);
             }
         } catch (NoSuchFileException _) {
-            // As after every orderly stop.
+            // Normal after a clean shutdown.
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "A lock file is left as it is: {0}", e.toString());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not check or remove a lock file: {0}",
+                    e.toString());
         }
     }
 }

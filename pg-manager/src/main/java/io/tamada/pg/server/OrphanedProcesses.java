@@ -7,37 +7,37 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies and rewinds whose agent did not live to see their end. They go on writing: nothing else
-/// may begin on the same data meanwhile.
+/// Finds `pg_basebackup` and `pg_rewind` processes that outlived their agent. They keep writing, so
+/// no other operation may start on the same data.
 public final class OrphanedProcesses {
 
     private OrphanedProcesses() {}
 
-    /// Null when no such program works on the data, else which one does.
-    public static @Nullable String on(PostgresInstance site) {
-        List<OsProcess> found = find(site);
+    /// Returns a message that names such a process; null if there is none.
+    public static @Nullable String on(PostgresInstance instance) {
+        List<OsProcess> found = find(instance);
         return found.isEmpty()
                 ? null
-                : "a copy or a rewind that was begun earlier still writes to "
-                        + site.data.root()
-                        + " (process "
+                : "an earlier pg_basebackup or pg_rewind is still writing to "
+                        + instance.data.root()
+                        + " (PID "
                         + found.getFirst().pid()
-                        + "): waiting for its end";
+                        + "): waiting for it to exit";
     }
 
-    /// Ends them, where the data will be replaced anyway.
-    public static void end(PostgresInstance site) throws InterruptedException {
-        for (OsProcess process : find(site)) {
+    /// Kills these processes. Use only when the data will be replaced anyway.
+    public static void end(PostgresInstance instance) throws InterruptedException {
+        for (OsProcess process : find(instance)) {
             process.signal(Signal.KILL);
             boolean _ = process.awaitExit(Binaries.QUICK);
         }
     }
 
-    private static List<OsProcess> find(PostgresInstance site) {
-        Path root = site.data.root();
+    private static List<OsProcess> find(PostgresInstance instance) {
+        Path root = instance.data.root();
         List<OsProcess> found = new ArrayList<>();
         for (String program : List.of("pg_rewind", "pg_basebackup")) {
-            String name = Path.of(site.binaries.name(program)).getFileName().toString();
+            String name = Path.of(instance.binaries.name(program)).getFileName().toString();
             found.addAll(
                     OsProcess.withArgument(name, List.of(root.toString(), "--pgdata=" + root)));
         }

@@ -23,7 +23,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// One server on this machine: its settings and what follows from them. Replaced as a whole when
+/// The settings of the local server and the components derived from them. Replaced as a whole when
 /// the settings change.
 public final class PostgresInstance {
 
@@ -57,18 +57,19 @@ public final class PostgresInstance {
         autoConf = new AutoConf(data);
     }
 
-    /// The version whose rules count: that of the programs if they fit the data, else that of the
-    /// data.
+    /// Returns the version of the binaries if their major version matches the data, otherwise the
+    /// version of the data.
     public PgVersion version() throws InterruptedException {
         PgVersion installed = binaries.version(runner);
         PgVersion ofData = data.version();
         return !ofData.isKnown() || installed.major() == ofData.major() ? installed : ofData;
     }
 
-    /// Null when the server can be started here, else what to do about it.
+    /// Returns null if the server can be started, otherwise the problem and its remedy.
     public @Nullable String obstacle() throws InterruptedException {
         if (runsAsRoot()) {
-            return "PostgreSQL can't run as root: start the agent as the user that owns the data directory";
+            return "PostgreSQL cannot run as root: start the agent as the user that "
+                    + "owns the data directory";
         }
         String missing = binaries.missing("postgres");
         if (missing == null) {
@@ -80,20 +81,21 @@ public final class PostgresInstance {
         PgVersion ofData = data.version();
         PgVersion installed = binaries.versionNow(runner);
         if (ofData.isKnown() && installed.isKnown() && installed.major() != ofData.major()) {
-            return "the data directory "
+            return "data directory "
                     + data.root()
-                    + " is of PostgreSQL "
+                    + " was initialized by PostgreSQL "
                     + ofData.majorText()
-                    + ", but the programs are of "
+                    + ", but the binaries are version "
                     + installed.majorText()
-                    + ": set postgresql.bin_dir to those of "
+                    + ": set postgresql.bin_dir to the binaries of version "
                     + ofData.majorText()
                     + " or upgrade the data";
         }
         return null;
     }
 
-    /// Null when the data directory can be written, or made; else what to do about it.
+    /// Returns null if the data directory is writable or can be created, otherwise the problem and
+    /// its remedy.
     public @Nullable String unwritable() {
         Path directory = data.root();
         if (Files.exists(directory)) {
@@ -105,7 +107,7 @@ public final class PostgresInstance {
         }
         return parent != null && Files.isWritable(parent)
                 ? null
-                : "data directory " + directory + " can't be made: " + parent + notOurs();
+                : "cannot create data directory " + directory + ": " + parent + notOurs();
     }
 
     private static String notOurs() {
@@ -122,7 +124,7 @@ public final class PostgresInstance {
         }
     }
 
-    /// A parameter's value as the stopped server would have it; empty when it can't tell.
+    /// Returns a parameter's value from the configuration files; empty if it cannot be determined.
     public String configured(String parameter) throws InterruptedException {
         CommandResult result =
                 runner.run(
@@ -137,12 +139,12 @@ public final class PostgresInstance {
         return result.succeeded() ? result.out().strip() : "";
     }
 
-    /// How to reach the local server, as it listens right now.
+    /// Returns the connection target for the local server's current address.
     public Sql.Target local() {
         return target(localAddress(settings.useUnixSocket), settings.superuser, settings.database);
     }
 
-    /// The running server's address; the configured one may wait for a restart.
+    /// Returns the running server's address. The configured one may be pending a restart.
     public ServerAddress localAddress(boolean overSocket) {
         PostmasterFile file = PostmasterFile.read(data.root());
         String port =
@@ -166,7 +168,8 @@ public final class PostgresInstance {
         return new ServerAddress(LocalAddress.reachable(listens), port);
     }
 
-    /// Who may read another server's files: before PostgreSQL 11 the superuser alone.
+    /// Returns the role that may read another server's files. Before PostgreSQL 11 only the
+    /// superuser may.
     public Credentials rewindRole() {
         PgVersion version = data.version();
         return version.isKnown() && !version.atLeast(110_000)
@@ -174,7 +177,7 @@ public final class PostgresInstance {
                 : settings.rewind;
     }
 
-    /// How to reach another server.
+    /// Returns the connection target for another server.
     public Sql.Target target(ServerAddress address, Credentials role, String database) {
         return new Sql.Target(
                 address,
@@ -187,8 +190,8 @@ public final class PostgresInstance {
                 STATEMENT_TIMEOUT);
     }
 
-    /// How far the running server is: `starting`, `stopping`, `ready` or `standby`, the word in its
-    /// pid file. Before PostgreSQL 10 there is none, and the server is asked.
+    /// Returns the status in the PID file: `starting`, `stopping`, `ready` or `standby`. Before
+    /// PostgreSQL 10 the file has no status, so the server is queried.
     public String status(PostmasterFile file) {
         PgVersion version = data.version();
         if (!file.status().isEmpty() || !version.isKnown() || version.atLeast(100_000)) {
@@ -202,7 +205,7 @@ public final class PostgresInstance {
         }
     }
 
-    /// Where the server's own output goes until it has its log files.
+    /// Returns the file that receives the server's output until its logging collector starts.
     public Path serverLog() {
         if (settings.serverLog != null) {
             return settings.serverLog;

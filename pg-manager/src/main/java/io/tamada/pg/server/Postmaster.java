@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The server process of one data directory: found by its pid file, told apart from a stranger,
-/// stopped.
+/// Finds the postmaster of a data directory by its PID file, verifies its identity, and stops it.
 public final class Postmaster {
 
     private static final System.Logger LOG = System.getLogger(Postmaster.class.getName());
@@ -24,12 +23,12 @@ public final class Postmaster {
 
     private final DataDirectory data;
 
-    /// What the server may run: the configured name may be that of a script or a link.
+    /// The possible executable names. The configured name may be a script or a link.
     private final Set<String> programs;
 
     private @Nullable OsProcess known;
 
-    /// The latest that was started here: it lives for a moment before its pid file is there.
+    /// The last process started here. It runs briefly before its PID file exists.
     private @Nullable OsProcess started;
 
     /// Starts a server process.
@@ -38,7 +37,7 @@ public final class Postmaster {
         @Nullable OsProcess launch() throws IOException;
     }
 
-    /// A living server and what it tells about itself.
+    /// A running postmaster and the content of its PID file.
     public record Running(OsProcess process, PostmasterFile file) {}
 
     public Postmaster(DataDirectory data, String programName) {
@@ -46,7 +45,7 @@ public final class Postmaster {
         programs = new HashSet<>(List.of(programName, "postgres", "postmaster"));
     }
 
-    /// The living server; null when there is none.
+    /// Returns the running postmaster; null if there is none.
     public synchronized @Nullable Running find() {
         PostmasterFile file = PostmasterFile.read(data.root());
         if (file == null || file.pid() < 0) {
@@ -66,29 +65,29 @@ public final class Postmaster {
         return new Running(process, file);
     }
 
-    /// Starts the server. Whoever looks for orphans meanwhile doesn't take it for one.
+    /// Starts the server. A concurrent search for orphans does not mistake it for one.
     ///
-    /// @return null when it has ended already
+    /// @return null if it has already exited
     public synchronized @Nullable OsProcess launch(Launcher launcher) throws IOException {
         started = launcher.launch();
         known = started;
         return started;
     }
 
-    /// The environment in which PostgreSQL overlooks the number that a stale pid file names: a
-    /// stranger may have it by now, or a dead process that nobody has buried. It still refuses to
-    /// start while the shared memory is in use.
-    public Map<String, String> overlookingStale() {
+    /// Returns the environment that makes PostgreSQL ignore the PID in a stale PID file. That PID
+    /// may now belong to an unrelated process or a zombie. PostgreSQL still refuses to start while
+    /// the shared memory is in use.
+    public Map<String, String> ignoringStalePid() {
         PostmasterFile file = PostmasterFile.read(data.root());
         return file != null && find() == null && !isSingleUser()
                 ? Map.of("PG_GRANDPARENT_PID", Long.toString(Math.abs(file.pid())))
                 : Map.of();
     }
 
-    /// Ends what a dead postmaster has left: its sessions could still finish a command, and
-    /// acknowledge it.
+    /// Kills the children of a dead postmaster, which could still complete and acknowledge a
+    /// commit.
     ///
-    /// @return true when nothing of it lives
+    /// @return true if none is left
     public boolean killOrphans() {
         List<OsProcess> orphans;
         synchronized (this) {
@@ -132,13 +131,14 @@ public final class Postmaster {
         if (OsProcess.workingDirectory(pid) == null) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Can''t see where process {0} works: taking it for the postmaster",
+                    "Cannot read the working directory of process {0}: assuming that it"
+                            + " is the postmaster",
                     Long.toString(pid));
         }
         return true;
     }
 
-    /// The data may be a copy of another server's, its pid file included, made while that one ran.
+    /// The data may be a copy of another running server's directory, including its PID file.
     private boolean worksElsewhere(long pid) {
         Path directory = OsProcess.workingDirectory(pid);
         try {
@@ -161,12 +161,13 @@ public final class Postmaster {
         return running != null && running.process().signal(signal);
     }
 
-    /// Every server process of this data directory, orphans of a killed postmaster among them.
+    /// Returns all server processes of this data directory, including orphans of a killed
+    /// postmaster.
     synchronized List<OsProcess> family() {
         Set<OsProcess> all = new HashSet<>(OsProcess.workingIn(real(), programs));
         OsProcess starting = started;
         if (starting != null && starting.isAlive()) {
-            // For a moment it is still the shell, or whatever else becomes the server.
+            // It may still be the shell or a wrapper that is about to exec the server.
             all.add(starting);
         }
         Running running = find();
@@ -177,13 +178,13 @@ public final class Postmaster {
         return List.copyOf(all);
     }
 
-    /// Kills the server and its children by force.
+    /// Kills the server and its children.
     ///
-    /// @return true when none of them lives any more
+    /// @return true if all have exited
     boolean kill() {
         Running running = find();
         if (running != null) {
-            // Stopped first, so that it can't make new children meanwhile.
+            // Suspend it first, so that it cannot fork.
             running.process().signal(Signal.STOP);
         }
         List<OsProcess> all = family();
@@ -194,19 +195,19 @@ public final class Postmaster {
         return awaitGone(all, KILL_WAIT) && find() == null;
     }
 
-    /// Stops it at once: asked first, by force after `patience`.
+    /// Requests an immediate shutdown, and kills the server after `timeout`.
     ///
-    /// @return true when it is certain that no process of this data directory lives
-    public boolean fence(Duration patience) {
+    /// @return true if it is certain that no process of this data directory is running
+    public boolean fence(Duration timeout) {
         List<OsProcess> all = family();
         if (all.isEmpty()) {
             return find() == null;
         }
         signal(Signal.QUIT);
-        return (awaitGone(all, patience) && family().isEmpty()) || kill();
+        return (awaitGone(all, timeout) && family().isEmpty()) || kill();
     }
 
-    /// Waits in the face of interrupts: fencing is not given up.
+    /// Ignores interrupts while waiting, because fencing must not be abandoned.
     private static boolean awaitGone(List<OsProcess> processes, Duration atMost) {
         long end = System.nanoTime() + atMost.toNanos();
         boolean interrupted = false;

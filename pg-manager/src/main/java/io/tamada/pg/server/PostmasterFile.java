@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The file `postmaster.pid`, which a running server keeps.
+/// The content of `postmaster.pid`.
 ///
 /// @param pid negative in single-user mode
-/// @param startSeconds since the epoch; 0 when it can't be read
-/// @param port 0 before the server has told
-/// @param socketDirectory empty when it has none
-/// @param listenAddress the first that it listens on; empty when none
-/// @param status `starting`, `stopping`, `ready` or `standby`; empty before PostgreSQL 10 or before
-///   it has told
+/// @param startSeconds the start time in seconds since the epoch; 0 if unreadable
+/// @param port 0 if not written yet
+/// @param socketDirectory empty if there is none
+/// @param listenAddress the first listen address; empty if there is none
+/// @param status `starting`, `stopping`, `ready` or `standby`; empty before PostgreSQL 10 or if not
+///   written yet
 public record PostmasterFile(
         long pid,
         long startSeconds,
@@ -31,7 +31,7 @@ public record PostmasterFile(
         }
     }
 
-    /// Null when there isn't even a process number.
+    /// Returns null if the file contains no PID.
     public static @Nullable PostmasterFile parse(List<String> lines) {
         long pid = number(line(lines, 0));
         if (pid == 0) {

@@ -21,15 +21,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Ends recovery: the standby becomes a primary on a timeline of its own.
+/// Promotes a standby to primary on a new timeline.
 final class Promotion {
 
     private static final Duration POLL = Duration.ofMillis(5);
 
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
 
-    /// Recovery waits for queries on a standby for up to `max_standby_streaming_delay`, which may
-    /// be for ever.
+    /// Recovery waits for conflicting queries for up to `max_standby_streaming_delay`, which may be
+    /// unlimited.
     private static final String END_CONFLICTS =
 """
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity
@@ -54,121 +54,121 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         this.changes = changes;
     }
 
-    /// @param timeout for how long recovery may make no progress
+    /// @param timeout how long recovery may make no progress
     TaskResult promote(
-            PostgresInstance site, HeldLease lease, Duration timeout, TaskProgress progress)
+            PostgresInstance instance, HeldLease lease, Duration timeout, TaskProgress progress)
             throws InterruptedException {
 
-        TaskResult.Failed refused = prePromote(site, progress);
+        TaskResult.Failed refused = prePromote(instance, progress);
         if (refused != null) {
             return refused;
         }
 
         try {
 
-            if (!inRecovery(site)) {
-                return promoted(site);
+            if (!inRecovery(instance)) {
+                return promoted(instance);
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            refused = order(site, lease);
+            refused = order(instance, lease);
             if (refused != null) {
                 return refused;
             }
-            if (!site.data.version().atLeast(130_000)) {
-                resumeReplay(site);
+            if (!instance.data.version().atLeast(130_000)) {
+                resumeReplay(instance);
             }
-            return awaitWritable(site, timeout);
+            return awaitWritable(instance, timeout);
         } catch (IOException e) {
-            return new TaskResult.Failed("the order to promote can't be written: " + e, true);
+            return new TaskResult.Failed("could not write the promote signal file: " + e, true);
         } catch (SQLException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             return new TaskResult.Failed(
-                    "PostgreSQL doesn't answer while it is promoted: " + Sql.problem(e), true);
+                    "PostgreSQL did not respond during promotion: " + Sql.problem(e), true);
         }
     }
 
-    /// Before PostgreSQL 13 a server whose replay somebody has paused doesn't look at the order.
-    private static void resumeReplay(PostgresInstance site) {
-        String resume = site.data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
+    /// Before PostgreSQL 13, a server with paused replay ignores the promote request.
+    private static void resumeReplay(PostgresInstance instance) {
+        String resume = instance.data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
         try {
-            site.sql.execute("SELECT " + resume + "_replay_resume()");
+            instance.sql.execute("SELECT " + resume + "_replay_resume()");
         } catch (SQLException e) {
-            // It has ended recovery already.
+            // Recovery has already ended.
         }
     }
 
-    /// As `pg_ctl promote` does: a file that says so, and a signal to look for it.
+    /// Creates the signal file and signals the server, as `pg_ctl promote` does.
     ///
-    /// The server may come upon the file without the signal, so the lease is asked before it is
-    /// made; and again after it, since a disk that hangs may have taken longer than the lease
-    /// lasts.
-    private TaskResult.@Nullable Failed order(PostgresInstance site, HeldLease lease)
+    /// The server may find the file without the signal, so the lease is checked before the file is
+    /// created. It is checked again afterwards, because a write to a hung disk may outlast the
+    /// lease.
+    private TaskResult.@Nullable Failed order(PostgresInstance instance, HeldLease lease)
             throws IOException {
-        Path file = site.data.file("promote");
+        Path file = instance.data.file("promote");
         boolean held = lease.isHeldNow();
         if (held) {
             memory.wasPrimary = true;
             Files.write(file, new byte[0]);
             held = lease.isHeldNow();
         }
-        if (held && site.postmaster.signal(Signal.USR1)) {
+        if (held && instance.postmaster.signal(Signal.USR1)) {
             return null;
         }
         Files.deleteIfExists(file);
         return held
-                ? new TaskResult.Failed("PostgreSQL is gone: not promoted", true)
-                : new TaskResult.Failed("the lease is not held any more: not promoted", false);
+                ? new TaskResult.Failed("PostgreSQL is not running: not promoted", true)
+                : new TaskResult.Failed("lost the leader lease: not promoted", false);
     }
 
-    /// The order can't be taken back. Where nobody wants it any more, the server is stopped before
-    /// it accepts writes.
-    private TaskResult awaitWritable(PostgresInstance site, Duration timeout)
+    /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
+    /// before it accepts writes.
+    private TaskResult awaitWritable(PostgresInstance instance, Duration timeout)
             throws SQLException, InterruptedException {
         boolean wanted = false;
         try {
-            configuration.changeRole(site, MemberRole.PROMOTED);
-            ProgressMeter meter = ProgressMeter.ofWork(time, () -> ServerProcesses.startup(site));
+            configuration.changeRole(instance, MemberRole.PROMOTED);
+            ProgressMeter meter =
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.startup(instance));
             Deadline conflicts = Deadline.after(time, CONFLICT_WAIT);
-            while (inRecovery(site)) {
-                if (conflicts.hasPassed() && site.data.version().atLeast(100_000)) {
-                    site.sql.execute(END_CONFLICTS);
+            while (inRecovery(instance)) {
+                if (conflicts.hasPassed() && instance.data.version().atLeast(100_000)) {
+                    instance.sql.execute(END_CONFLICTS);
                     conflicts = Deadline.after(time, CONFLICT_WAIT);
                 }
                 if (meter.hasStalledFor(timeout)) {
                     wanted = true;
                     return new TaskResult.Failed(
-                            "PostgreSQL was told to promote and has not ended recovery in time",
-                            true);
+                            "promotion timed out: PostgreSQL is still in recovery", true);
                 }
                 Thread.sleep(POLL);
             }
             wanted = true;
-            return promoted(site);
+            return promoted(instance);
         } catch (SQLException e) {
             wanted = !Thread.currentThread().isInterrupted();
             throw e;
         } finally {
             if (!wanted) {
-                site.postmaster.signal(Signal.QUIT);
+                instance.postmaster.signal(Signal.QUIT);
             }
         }
     }
 
-    private TaskResult promoted(PostgresInstance site) {
+    private TaskResult promoted(PostgresInstance instance) {
         memory.wasPrimary = true;
         memory.upstream = null;
-        configuration.changeRole(site, MemberRole.PRIMARY);
-        changes.tell();
-        // What belongs to the role follows; clients need not wait for it.
+        configuration.changeRole(instance, MemberRole.PRIMARY);
+        changes.notifyListeners();
+        // Apply role-specific configuration in the background, so that clients need not wait.
         Thread.ofVirtual()
                 .name("configure-primary")
                 .start(() -> {
                     try {
-                        configuration.catchUp(site);
+                        configuration.catchUp(instance);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
@@ -176,19 +176,20 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         return TaskResult.success();
     }
 
-    private static boolean inRecovery(PostgresInstance site) throws SQLException {
-        return !"f".equals(site.sql.one("SELECT pg_is_in_recovery()"));
+    private static boolean inRecovery(PostgresInstance instance) throws SQLException {
+        return !"f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
     }
 
     private static TaskResult.@Nullable Failed prePromote(
-            PostgresInstance site, TaskProgress progress) throws InterruptedException {
-        String script = site.settings.prePromote;
+            PostgresInstance instance, TaskProgress progress) throws InterruptedException {
+        String script = instance.settings.prePromote;
         if (script == null || script.isBlank()) {
             return null;
         }
         progress.detail("pre_promote");
         CommandResult result =
-                site.runner.run(Command.of(ShellWords.split(script)), site.settings.startTimeout);
+                instance.runner.run(
+                        Command.of(ShellWords.split(script)), instance.settings.startTimeout);
         return result.succeeded()
                 ? null
                 : new TaskResult.Failed(result.problem("pre_promote") + ": not promoted", false);

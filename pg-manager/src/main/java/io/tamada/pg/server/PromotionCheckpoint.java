@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most one
-/// is in flight.
+/// Runs the checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most
+/// one runs at a time.
 public final class PromotionCheckpoint {
 
     private static final Duration STALL = Duration.ofSeconds(10);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
-    /// The checkpointer has the request by the time that the wait is cancelled.
+    /// The checkpointer has received the request by the time the statement is cancelled.
     private static final String REQUEST_ONLY = "SET LOCAL statement_timeout = 100; CHECKPOINT";
 
     private final TimeSource time;
@@ -30,31 +30,31 @@ public final class PromotionCheckpoint {
         notBeforeNanos = time.nanos();
     }
 
-    /// Returns at once.
-    public synchronized void start(PostgresInstance site) {
+    /// Returns immediately.
+    public synchronized void start(PostgresInstance instance) {
         if (worker == null && time.nanos() - notBeforeNanos >= 0) {
-            worker = Thread.ofVirtual().name("promotion-checkpoint").start(() -> run(site));
+            worker = Thread.ofVirtual().name("promotion-checkpoint").start(() -> run(instance));
         }
     }
 
-    private void run(PostgresInstance site) {
+    private void run(PostgresInstance instance) {
         boolean done = false;
         try {
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(site));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
             done =
                     Checkpoint.run(
-                            site.local(),
+                            instance.local(),
                             null,
                             () -> {
                                 stalled = meter.hasStalledFor(STALL);
                                 return false;
                             });
             if (!done) {
-                site.sql.execute(REQUEST_ONLY);
+                instance.sql.execute(REQUEST_ONLY);
             }
         } catch (SQLException e) {
-            // The timeout, or the server is gone.
+            // The statement timed out, or the server has stopped.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -68,13 +68,15 @@ public final class PromotionCheckpoint {
             stalled = false;
             notBeforeNanos = time.nanos() + (done ? 0 : PAUSE_AFTER_FAILURE.toNanos());
         }
-        changes.tell();
+        changes.notifyListeners();
     }
 
     public List<String> problems() {
         return stalled
                 ? List.of(
-                        "the checkpoint after the promotion makes no progress, and pg_rewind on other members waits for it; check the checkpointer process and the disks")
+                        "the checkpoint after the promotion is making no progress, and "
+                                + "pg_rewind on other members is waiting for it; check the "
+                                + "checkpointer process and the disks")
                 : List.of();
     }
 

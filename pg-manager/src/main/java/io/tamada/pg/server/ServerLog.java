@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The file with the server's own output: what a start that failed had to say, and without
-/// `logging_collector` its whole log.
+/// The file that receives the server's output: startup errors, and the whole log if
+/// `logging_collector` is off.
 public final class ServerLog {
 
     private static final System.Logger LOG = System.getLogger(ServerLog.class.getName());
@@ -38,7 +38,7 @@ public final class ServerLog {
         this.start = start;
     }
 
-    /// From here on. A file that has grown large is moved aside once.
+    /// Opens the log at its current end. A large file is rotated first.
     static ServerLog openAt(Path file) throws IOException {
         if (Files.exists(file) && Files.size(file) > ROTATE_BYTES) {
             Files.move(file, older(file), StandardCopyOption.REPLACE_EXISTING);
@@ -49,8 +49,8 @@ public final class ServerLog {
         return new ServerLog(file, Files.size(file));
     }
 
-    /// Keeps it from filling the disk while the server runs. The server goes on at the beginning of
-    /// the same file; what it wrote last is kept beside it, but for lines that come meanwhile.
+    /// Keeps the log from filling the disk while the server runs. Copies the most recent part to a
+    /// second file and truncates the log. Lines written in between are lost.
     public static void bound(Path file) {
         try {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
@@ -69,7 +69,7 @@ public final class ServerLog {
                 long end = log.size();
                 long at = end - ROTATE_BYTES;
                 long copied = 1;
-                // None when somebody else has just made it smaller.
+                // Nothing is copied if another process has just truncated the file.
                 while (at < end && copied > 0) {
                     copied = log.transferTo(at, end - at, kept);
                     at += copied;
@@ -79,7 +79,7 @@ public final class ServerLog {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "{0} grows and can''t be made smaller: {1}",
+                    "Could not truncate the server log {0}: {1}",
                     file,
                     e.toString());
         }
@@ -89,7 +89,8 @@ public final class ServerLog {
         return file.resolveSibling(file.getFileName() + ".1");
     }
 
-    /// The lines since then that tell why the server ended; empty when it said nothing.
+    /// Returns the lines since the log was opened that explain why the server exited; empty if
+    /// there are none.
     String complaint() {
         List<String> lines = tail().lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
         List<String> serious =
@@ -104,7 +105,7 @@ public final class ServerLog {
         return String.join(" | ", chosen.subList(Math.max(0, chosen.size() - 4), chosen.size()));
     }
 
-    /// The latest complaint of the WAL receiver; null when this file has none, as with
+    /// Returns the latest WAL receiver error; null if this file has none, as with
     /// `logging_collector`.
     public static @Nullable String lastReplicationError(Path file) {
         Matcher m = REPLICATION_ERROR.matcher(new ServerLog(file, 0).tail());

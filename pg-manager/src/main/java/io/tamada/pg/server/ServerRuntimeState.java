@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// What must be remembered from one call to the next. Each field is written whole; readers may see
-/// a mix of two moments, which the next look sets right.
+/// State shared between calls. Each field is written atomically. A reader may see an inconsistent
+/// combination, which the next probe corrects.
 public final class ServerRuntimeState {
 
     public volatile ClusterSettings cluster = ClusterSettings.DEFAULT;
 
-    /// The dynamic configuration was ordered at least once.
+    /// Whether the dynamic configuration has been ordered at least once.
     public volatile boolean configured;
 
     public volatile MemberRole role = MemberRole.UNINITIALIZED;
 
-    /// What the server was last told to follow; null when unknown.
+    /// The upstream that was last configured; null if unknown.
     public volatile @Nullable Upstream upstream;
 
     public volatile boolean leading;
@@ -31,7 +31,7 @@ public final class ServerRuntimeState {
     /// The `primary_conninfo` that was last written; null for none.
     public volatile @Nullable String primaryConninfo;
 
-    /// What the policy ordered; null when the user's own value counts.
+    /// The value ordered by the policy; null if the user's value applies.
     public volatile @Nullable String synchronousNames;
 
     public final Checkpointer checkpointer = new Checkpointer();
@@ -50,7 +50,7 @@ public final class ServerRuntimeState {
     /// none.
     public volatile @Nullable String notArchived;
 
-    /// Why the last rewind has to be repeated; null when it need not.
+    /// Why the last rewind must be retried; null if it need not be.
     public volatile @Nullable String rewindFailure;
 
     /// What blocked the last shutdown; null for nothing.
@@ -59,88 +59,88 @@ public final class ServerRuntimeState {
     public volatile @Nullable Long startingSinceNanos;
     public volatile @Nullable Long unresponsiveSinceNanos;
 
-    /// The data directory is being filled: what is in it means nothing yet. Written by
+    /// The data directory is being populated, so its content is not valid yet. Written by
     /// [#fill(boolean)].
     public volatile boolean filling;
 
-    /// A new cluster is being made: no callbacks, no role changes.
+    /// A bootstrap is in progress: no callbacks and no role changes.
     public volatile boolean bootstrapping;
 
     /// What this manager last created in the data directory, which a failed bootstrap may move
     /// aside; null for nothing.
     public volatile @Nullable Intent created;
 
-    /// Configuration is due that the server could not take: it gets it when it is next seen ready.
+    /// A configuration change is pending. It is applied when the server is next seen ready.
     public volatile boolean rewriteWhenReady;
 
-    /// The server is to read its files again: they were written since it last did, or somebody asks
-    /// for it. Of a server that an earlier agent has started it isn't known.
+    /// A reload is needed, because the files changed or one was requested. Initially true, since
+    /// this is unknown for a server started by an earlier agent.
     public volatile boolean filesToRead = true;
 
-    /// The role that callbacks were last told; null before the first.
-    public volatile @Nullable MemberRole toldRole;
+    /// The role last passed to a callback; null before the first.
+    public volatile @Nullable MemberRole callbackRole;
 
-    /// What they are to be told when a start that outlasted its task is over; null for nothing.
-    final AtomicReference<Callbacks.@Nullable Event> toTellWhenReady = new AtomicReference<>();
+    /// The callback to run when a start that outlasted its task completes; null for none.
+    final AtomicReference<Callbacks.@Nullable Event> pendingCallback = new AtomicReference<>();
 
-    /// Counts fences: a start that was begun before one must not go on.
+    /// Counts fencing operations. A start that began before one must not continue.
     public final AtomicLong fences = new AtomicLong();
 
-    /// The server process that was last seen running; null when its end is known.
+    /// The postmaster last seen running; null once its exit has been handled.
     private volatile @Nullable OsProcess up;
 
-    /// The one that was told to stop: a look that had found it before may still call it up.
+    /// The postmaster that was asked to stop. A concurrent probe may still report it as running.
     private volatile @Nullable OsProcess leaving;
 
-    /// Begins or ends the filling of the data directory.
+    /// Marks the start or end of populating the data directory.
     public synchronized void fill(boolean begins) {
         filling = begins;
     }
 
-    /// A problem that is over, and is reported for a while.
+    /// A resolved problem that is still reported for some time.
     public record Notice(String text, Deadline until) {}
 
-    /// Work on a file.
+    /// A file operation.
     public interface FileWork<T> {
         T run() throws IOException;
     }
 
-    /// Does short work in the data directory, and lets nobody begin to fill it meanwhile.
+    /// Runs a short operation in the data directory, and blocks populating it in the meantime.
     ///
-    /// @return null when it is being filled
+    /// @return null if the directory is being populated
     public synchronized <T> @Nullable T unlessFilling(FileWork<T> work) throws IOException {
         return filling ? null : work.run();
     }
 
-    /// Any look or task that finds it up says so here.
+    /// Called by every probe or task that finds the server running.
     public void seenUp(OsProcess server) {
         up = server;
         mayHaveOrphans = true;
     }
 
-    /// It will be told to stop: its end is no crash.
+    /// Records a planned stop, so that the exit is not treated as a crash.
     public void stops(OsProcess server) {
         leaving = server;
     }
 
-    /// True when the server that was last seen running was told to stop.
+    /// Whether the server last seen running was asked to stop.
     public boolean isLeaving() {
         OsProcess last = up;
         return last != null && last.equals(leaving);
     }
 
-    /// True while the server that was last seen running goes on.
+    /// Whether the server last seen running is still running.
     public boolean lastSeenLives() {
         OsProcess last = up;
         return last != null && last.isAlive();
     }
 
-    /// Whatever ran before is over, and is no crash any more.
+    /// Forgets the previous server process, so that its exit is no longer reported as a crash.
     public void forgetUp() {
         up = null;
     }
 
-    /// True when the server that was last seen running has ended without having been told to.
+    /// Whether the server last seen running exited without being asked to.
     public boolean hasCrashed() {
         OsProcess last = up;
         return last != null && !last.equals(leaving) && !last.isAlive();

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the server and waits until it takes connections.
+/// Starts the server and waits until it accepts connections.
 public final class ServerStart {
 
     private static final System.Logger LOG = System.getLogger(ServerStart.class.getName());
@@ -33,16 +33,16 @@ public final class ServerStart {
     private final Configuration configuration;
     private final Changes changes;
 
-    /// As what the server starts.
+    /// The role in which the server starts.
     public sealed interface Mode {
         record Primary() implements Mode {}
 
         record Standby(Upstream upstream, boolean leading) implements Mode {}
 
-        /// Recovers to a target and goes on as a primary.
+        /// Recovers to a target and then becomes a primary.
         record PointInTime(Map<String, String> recoveryConf) implements Mode {}
 
-        /// With the recovery settings that a bootstrap script has left.
+        /// Uses the recovery settings left by a bootstrap script.
         record AsLeft() implements Mode {}
     }
 
@@ -57,67 +57,70 @@ public final class ServerStart {
         this.changes = changes;
     }
 
-    /// @param fence the number of fences when the task began: after another one nothing is started
-    public TaskResult start(PostgresInstance site, Mode mode, Duration timeout, long fence)
+    /// @param fence the fencing count when the task began; nothing is started if it has changed
+    public TaskResult start(PostgresInstance instance, Mode mode, Duration timeout, long fence)
             throws InterruptedException {
         Deadline by = Deadline.after(time, timeout);
-        Postmaster.Running running = site.postmaster.find();
+        Postmaster.Running running = instance.postmaster.find();
         if (running != null) {
-            return awaitReady(site, running.process(), null, by);
+            return awaitReady(instance, running.process(), null, by);
         }
-        String left = OrphanedProcesses.on(site);
+        String left = OrphanedProcesses.on(instance);
         if (left != null) {
             return failed(left, true);
         }
-        String obstacle = site.obstacle();
+        String obstacle = instance.obstacle();
         if (obstacle == null) {
-            obstacle = site.unwritable();
+            obstacle = instance.unwritable();
         }
         if (obstacle == null) {
-            obstacle = StartObstacles.inconsistent(site);
+            obstacle = StartObstacles.inconsistent(instance);
         }
         if (obstacle == null && mode instanceof Mode.Standby) {
-            obstacle = StartObstacles.targetedRecovery(site);
+            obstacle = StartObstacles.targetedRecovery(instance);
         }
-        if (obstacle == null && site.postmaster.isSingleUser()) {
+        if (obstacle == null && instance.postmaster.isSingleUser()) {
             obstacle =
-                    "the data is in use by a server in single-user mode: wait until it has ended";
+                    "the data directory is in use by a server in single-user mode: wait"
+                            + " until it exits";
         }
-        if (obstacle == null && !site.postmaster.killOrphans()) {
-            obstacle = "sessions of a dead server on " + site.data.root() + " can't be ended";
+        if (obstacle == null && !instance.postmaster.killOrphans()) {
+            obstacle =
+                    "could not kill the remaining processes of a dead server on "
+                            + instance.data.root();
         }
         if (obstacle != null) {
             return failed(obstacle, false);
         }
         try {
             if (!memory.bootstrapping) {
-                site.intents.delete();
+                instance.intents.delete();
             }
-            site.data.closeToOthers();
-            Parameters parameters = write(site, mode);
-            TemporaryLogin.remove(site);
+            instance.data.closeToOthers();
+            Parameters parameters = write(instance, mode);
+            TemporaryLogin.remove(instance);
             makeDirectories(parameters);
-            LockFiles locks = new LockFiles(site);
+            LockFiles locks = new LockFiles(instance);
             locks.releaseData();
             locks.releaseSockets();
-            ServerLog log = ServerLog.openAt(site.serverLog());
-            OsProcess process = launch(site, parameters, fence);
-            return process == null ? died(log) : awaitReady(site, process, log, by);
+            ServerLog log = ServerLog.openAt(instance.serverLog());
+            OsProcess process = launch(instance, parameters, fence);
+            return process == null ? died(log) : awaitReady(instance, process, log, by);
         } catch (IOException e) {
-            return failed("PostgreSQL could not be started: " + e, true);
+            return failed("could not start PostgreSQL: " + e, true);
         }
     }
 
-    private Parameters write(PostgresInstance site, Mode mode)
+    private Parameters write(PostgresInstance instance, Mode mode)
             throws IOException, InterruptedException {
-        PgVersion version = site.version();
+        PgVersion version = instance.version();
         memory.rewriteWhenReady = false;
         return switch (mode) {
             case Mode.Primary() -> {
                 memory.role = MemberRole.PRIMARY;
                 memory.upstream = null;
                 memory.wasPrimary = true;
-                yield configuration.writeForStart(site, MemberRole.PRIMARY, null, false);
+                yield configuration.writeForStart(instance, MemberRole.PRIMARY, null, false);
             }
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
@@ -126,19 +129,19 @@ public final class ServerStart {
                 memory.wasPrimary = false;
                 memory.leading = leading;
                 yield configuration.writeForStart(
-                        site,
+                        instance,
                         role,
                         RecoverySettings.standby(
-                                site.settings, memory.cluster, version, upstream, leading),
+                                instance.settings, memory.cluster, version, upstream, leading),
                         true);
             }
             case Mode.PointInTime(var recoveryConf) ->
                     configuration.writeForStart(
-                            site,
+                            instance,
                             MemberRole.REPLICA,
                             RecoverySettings.pointInTime(recoveryConf, version),
                             false);
-            case Mode.AsLeft() -> configuration.writeAsLeft(site);
+            case Mode.AsLeft() -> configuration.writeAsLeft(instance);
         };
     }
 
@@ -153,37 +156,37 @@ public final class ServerStart {
         }
     }
 
-    private @Nullable OsProcess launch(PostgresInstance site, Parameters parameters, long fence)
+    private @Nullable OsProcess launch(PostgresInstance instance, Parameters parameters, long fence)
             throws IOException {
         List<String> argv =
                 new ArrayList<>(
                         List.of(
-                                site.binaries.path("postgres"),
+                                instance.binaries.path("postgres"),
                                 "-D",
-                                site.data.root().toString(),
-                                "--config-file=" + site.files.conf()));
+                                instance.data.root().toString(),
+                                "--config-file=" + instance.files.conf()));
         argv.addAll(parameters.arguments());
-        Map<String, String> environment = new HashMap<>(site.postmaster.overlookingStale());
+        Map<String, String> environment = new HashMap<>(instance.postmaster.ignoringStalePid());
         String arenas = System.getenv("PG_MALLOC_ARENA_MAX");
         if (arenas != null) {
             environment.put("MALLOC_ARENA_MAX", arenas);
         }
-        // A fence waits for the lock, and finds what was launched; one that came before is seen
-        // here.
+        // A later fencing operation waits for this lock and finds the new process. An earlier one
+        // is detected here.
         synchronized (memory.fences) {
             if (memory.fences.get() != fence) {
-                throw new IOException("the server was fenced meanwhile");
+                throw new IOException("the server was fenced during startup");
             }
             memory.startingSinceNanos = time.nanos();
             OsProcess process =
-                    site.postmaster.launch(() ->
+                    instance.postmaster.launch(() ->
                             DetachedLauncher.launch(
-                                    argv, site.data.root(), site.serverLog(), environment));
+                                    argv, instance.data.root(), instance.serverLog(), environment));
             if (process != null) {
                 changes.watchPostmaster(process);
                 LOG.log(
                         System.Logger.Level.INFO,
-                        "Started PostgreSQL, process {0}",
+                        "Started PostgreSQL, PID {0}",
                         Long.toString(process.pid()));
             }
             return process;
@@ -191,18 +194,18 @@ public final class ServerStart {
     }
 
     private TaskResult awaitReady(
-            PostgresInstance site, OsProcess process, @Nullable ServerLog log, Deadline by)
+            PostgresInstance instance, OsProcess process, @Nullable ServerLog log, Deadline by)
             throws InterruptedException {
         while (true) {
             if (!process.isAlive()) {
                 return died(log);
             }
-            Postmaster.Running running = site.postmaster.find();
-            String status = running == null ? "" : site.status(running.file());
+            Postmaster.Running running = instance.postmaster.find();
+            String status = running == null ? "" : instance.status(running.file());
             if (status.equals("ready") || status.equals("standby")) {
                 memory.seenUp(process);
                 memory.lastFailure = null;
-                changes.tell();
+                changes.notifyListeners();
                 return TaskResult.success();
             }
             if (by.hasPassed()) {
@@ -215,7 +218,7 @@ public final class ServerStart {
     private TaskResult died(@Nullable ServerLog log) {
         String said = log == null ? "" : log.complaint();
         return failed(
-                "PostgreSQL ended while starting" + (said.isEmpty() ? "" : ": " + said), true);
+                "PostgreSQL exited during startup" + (said.isEmpty() ? "" : ": " + said), true);
     }
 
     private TaskResult failed(String problem, boolean retry) {

@@ -21,7 +21,8 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Stops the server: asked first, harder when its time is over or it makes no progress.
+/// Stops the server. Escalates from fast shutdown to immediate shutdown to SIGKILL on a timeout or
+/// a stall.
 public final class ServerStop {
 
     private static final System.Logger LOG = System.getLogger(ServerStop.class.getName());
@@ -30,7 +31,7 @@ public final class ServerStop {
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
 
-    /// How long it is reported that consumers were disconnected.
+    /// How long the disconnection of consumers is reported.
     private static final Duration NOTICE = Duration.ofMinutes(5);
 
     private final TimeSource time;
@@ -45,82 +46,82 @@ public final class ServerStop {
         this.callbacks = callbacks;
     }
 
-    /// How to stop.
+    /// The options of a stop.
     ///
-    /// @param checkpoint one beforehand
-    /// @param checkpointWithin how long that one may take; null for as long as it makes progress
-    /// @param timeout when to become harder; null for when it makes no progress
-    /// @param tellCallback whether `on_stop` is called; not as part of a restart
+    /// @param checkpoint whether to run a checkpoint first
+    /// @param checkpointWithin the timeout of that checkpoint; null to wait as long as it makes
+    ///   progress
+    /// @param timeout when to escalate; null to escalate only on a stall
+    /// @param notifyCallback whether to run `on_stop`; false during a restart
     public record How(
             Mode mode,
             boolean checkpoint,
             @Nullable Duration checkpointWithin,
             @Nullable Duration timeout,
-            boolean tellCallback) {
+            boolean notifyCallback) {
 
         public How(
-                Mode mode, boolean checkpoint, @Nullable Duration timeout, boolean tellCallback) {
-            this(mode, checkpoint, timeout, timeout, tellCallback);
+                Mode mode, boolean checkpoint, @Nullable Duration timeout, boolean notifyCallback) {
+            this(mode, checkpoint, timeout, timeout, notifyCallback);
         }
 
         static How of(PostgresTask.Stop order) {
-            boolean patient = order.reason() == PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER;
+            boolean bounded = order.reason() == PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER;
             return new How(
                     order.mode(),
                     order.checkpoint(),
-                    patient ? null : order.timeout(),
+                    bounded ? null : order.timeout(),
                     order.timeout(),
                     true);
         }
     }
 
-    public TaskResult stop(PostgresInstance site, How how, TaskProgress progress)
+    public TaskResult stop(PostgresInstance instance, How how, TaskProgress progress)
             throws InterruptedException {
-        Postmaster.Running running = site.postmaster.find();
+        Postmaster.Running running = instance.postmaster.find();
         if (running == null) {
-            return site.postmaster.isSingleUser()
+            return instance.postmaster.isSingleUser()
                     ? new TaskResult.Failed(
-                            "the data is in use by a server in single-user mode", true)
+                            "the data directory is in use by a server in single-user mode", true)
                     : TaskResult.success();
         }
-        boolean ready = site.status(running.file()).equals("ready");
+        boolean ready = instance.status(running.file()).equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(site));
+                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
             Checkpoint.run(
-                    site.local(),
+                    instance.local(),
                     how.checkpointWithin(),
-                    () -> meter.hasStalledFor(ShutdownWatch.stallLimit(site)));
+                    () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
         }
         progress.state(PostgresState.STOPPING);
         progress.detail("stopping");
-        beforeStop(site);
+        beforeStop(instance);
         progress.beforeStop();
         memory.stops(running.process());
         MemberRole role = memory.role;
-        boolean stopped = signalAndWait(site, running.process(), how);
+        boolean stopped = signalAndWait(instance, running.process(), how);
         if (!stopped) {
-            return new TaskResult.Failed(
-                    "PostgreSQL could not be stopped, not even by force", true);
+            return new TaskResult.Failed("could not stop PostgreSQL, even with SIGKILL", true);
         }
         if (role.isPrimary()) {
             memory.role = MemberRole.DEMOTED;
         }
         progress.state(PostgresState.STOPPED);
-        if (how.tellCallback()) {
-            callbacks.call(site.settings, Callbacks.Event.ON_STOP, role);
+        if (how.notifyCallback()) {
+            callbacks.call(instance.settings, Callbacks.Event.ON_STOP, role);
         }
-        changes.tell();
+        changes.notifyListeners();
         return TaskResult.success();
     }
 
-    private boolean signalAndWait(PostgresInstance site, OsProcess process, How how)
+    private boolean signalAndWait(PostgresInstance instance, OsProcess process, How how)
             throws InterruptedException {
         if (how.mode() == Mode.FAST) {
-            ShutdownWatch watch = new ShutdownWatch(site, time);
+            ShutdownWatch watch = new ShutdownWatch(instance, time);
             process.signal(Signal.INT);
-            boolean gone = awaitGone(site, process, how.timeout(), watch);
+            boolean gone = awaitGone(instance, process, how.timeout(), watch);
             String notice = watch.notice();
             memory.shutdownNotice =
                     notice == null
@@ -131,7 +132,8 @@ public final class ServerStop {
             }
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "The fast shutdown has timed out or makes no progress: switching to an immediate shutdown");
+                    "The fast shutdown timed out or is making no progress: switching to"
+                            + " an immediate shutdown");
         }
         process.signal(Signal.QUIT);
         Duration limit = Objects.requireNonNullElse(how.timeout(), IMMEDIATE_WAIT);
@@ -142,28 +144,28 @@ public final class ServerStop {
                 System.Logger.Level.WARNING,
                 "PostgreSQL did not stop within {0}: killing it",
                 limit);
-        return site.postmaster.kill();
+        return instance.postmaster.kill();
     }
 
-    /// Tells those who wait for it as soon as the shutdown checkpoint is on disk: the server goes
-    /// on living until its standbys have it.
+    /// Notifies listeners as soon as the shutdown checkpoint is on disk. The server keeps running
+    /// until its standbys have received it.
     private boolean awaitGone(
-            PostgresInstance site,
+            PostgresInstance instance,
             OsProcess process,
             @Nullable Duration timeout,
             ShutdownWatch watch)
             throws InterruptedException {
         Deadline by = Deadline.after(time, timeout == null ? CommandRunner.UNLIMITED : timeout);
-        boolean told = false;
+        boolean notified = false;
         while (process.isAlive()) {
-            if (by.hasPassed() || !watch.mayGoOn(told)) {
+            if (by.hasPassed() || !watch.mayGoOn(notified)) {
                 return false;
             }
-            if (!told && site.control.hasChanged()) {
-                ControlData control = site.control.read(CONTROL_WAIT);
+            if (!notified && instance.control.hasChanged()) {
+                ControlData control = instance.control.read(CONTROL_WAIT);
                 if (control != null && control.shutdown() != null) {
-                    told = true;
-                    changes.tell();
+                    notified = true;
+                    changes.notifyListeners();
                 }
             }
             Thread.sleep(POLL);
@@ -171,14 +173,15 @@ public final class ServerStop {
         return true;
     }
 
-    private static void beforeStop(PostgresInstance site) throws InterruptedException {
-        String script = site.settings.beforeStop;
+    private static void beforeStop(PostgresInstance instance) throws InterruptedException {
+        String script = instance.settings.beforeStop;
         if (script == null || script.isBlank()) {
             return;
         }
-        // A primary that is to hand over must not wait for ever for a script.
+        // A hung script must not block a switchover indefinitely.
         CommandResult result =
-                site.runner.run(Command.of(ShellWords.split(script)), site.settings.startTimeout);
+                instance.runner.run(
+                        Command.of(ShellWords.split(script)), instance.settings.startTimeout);
         if (!result.succeeded()) {
             LOG.log(System.Logger.Level.WARNING, result.problem("before_stop"));
         }

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Watches one fast shutdown. While it makes progress it may take any time. When it stalls, the WAL
-/// senders that hold it up are terminated; their consumers lose nothing, since the slots stay.
+/// Monitors a fast shutdown, which may take any time while it makes progress. If it stalls, the WAL
+/// senders that block it are terminated. Their consumers lose nothing, because the slots remain.
 final class ShutdownWatch {
 
     private static final System.Logger LOG = System.getLogger(ShutdownWatch.class.getName());
@@ -37,36 +37,36 @@ final class ShutdownWatch {
     private static final Duration ASK = Duration.ofMillis(500);
     private static final Pattern SENT = Pattern.compile(" streaming ([0-9A-F]+/[0-9A-F]+)");
 
-    private final PostgresInstance site;
+    private final PostgresInstance instance;
     private final Map<Long, String> logicalSlots;
     private final ProgressMeter meter;
     private final Set<String> disconnected = new TreeSet<>();
     private boolean blockersTerminated;
     private boolean allTerminated;
 
-    /// Before the server is signalled, while it can still be asked.
-    ShutdownWatch(PostgresInstance site, TimeSource time) {
-        this.site = site;
-        logicalSlots = logicalSlots(site);
+    /// Must be created before the server is signalled, while it still accepts queries.
+    ShutdownWatch(PostgresInstance instance, TimeSource time) {
+        this.instance = instance;
+        logicalSlots = logicalSlots(instance);
 
         meter =
                 ProgressMeter.ofDisk(
                         time,
                         () ->
-                                ServerProcesses.all(site).stream()
+                                ServerProcesses.all(instance).stream()
                                         .filter(p -> !logicalSlots.containsKey(p.pid()))
                                         .toList());
     }
 
     /// How long a shutdown, or the checkpoint before it, may make no progress at all.
-    static Duration stallLimit(PostgresInstance site) {
-        Duration configured = site.settings.startTimeout;
+    static Duration stallLimit(PostgresInstance instance) {
+        Duration configured = instance.settings.startTimeout;
         return configured.compareTo(STALL_MAX) < 0 ? configured : STALL_MAX;
     }
 
-    private static Map<Long, String> logicalSlots(PostgresInstance site) {
+    private static Map<Long, String> logicalSlots(PostgresInstance instance) {
         try {
-            return site.sql.call(
+            return instance.sql.call(
                     ASK,
                     connection -> {
                         Map<Long, String> slots = new HashMap<>();
@@ -87,20 +87,20 @@ final class ShutdownWatch {
 
     /// Takes the next step if one is due.
     ///
-    /// @return false when only an immediate shutdown is left
+    /// @return false if an immediate shutdown is the only option left
     boolean mayGoOn(boolean checkpointWritten) {
         if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
             blockersTerminated = true;
-            blockers(ServerProcesses.senders(site)).forEach(this::terminate);
+            blockers(ServerProcesses.senders(instance)).forEach(this::terminate);
         }
         if (checkpointWritten && !allTerminated && meter.hasStalledFor(AFTER_CHECKPOINT)) {
             allTerminated = true;
-            ServerProcesses.senders(site).forEach(this::terminate);
+            ServerProcesses.senders(instance).forEach(this::terminate);
         }
-        return !meter.hasStalledFor(stallLimit(site));
+        return !meter.hasStalledFor(stallLimit(instance));
     }
 
-    /// Nothing is written any more, so the senders of healthy standbys all show the same, highest
+    /// No more WAL is written, so the senders of healthy standbys all show the same, highest
     /// position.
     private List<OsProcess> blockers(List<OsProcess> senders) {
         Map<OsProcess, Lsn> sent = new HashMap<>();
@@ -120,14 +120,14 @@ final class ShutdownWatch {
         String slot = logicalSlots.get(sender.pid());
         LOG.log(
                 System.Logger.Level.WARNING,
-                "The shutdown makes no progress: terminating {0}",
+                "The shutdown is making no progress: terminating {0}",
                 slot == null ? sender.title() : "the WAL sender of logical slot " + slot);
         if (sender.signal(Signal.TERM) && slot != null) {
             disconnected.add(slot);
         }
     }
 
-    /// What operators should know afterwards; null for nothing.
+    /// Returns a notice for operators; null if there is none.
     @Nullable String notice() {
         return disconnected.isEmpty()
                 ? null

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Data that must not be started as an ordinary member, although PostgreSQL would start on it.
+/// Detects data that PostgreSQL would start on, but that must not be started as a regular member.
 public final class StartObstacles {
 
     private static final List<String> TARGETS =
@@ -18,9 +18,9 @@ public final class StartObstacles {
 
     private StartObstacles() {}
 
-    /// @return null when the data is consistent, else what to do
-    public static @Nullable String inconsistent(PostgresInstance site) {
-        Intent.Kind kind = site.intents.kind();
+    /// @return null if the data is consistent, otherwise the problem and its remedy
+    public static @Nullable String inconsistent(PostgresInstance instance) {
+        Intent.Kind kind = instance.intents.kind();
         return kind.fills() || kind == Intent.Kind.REWIND
                 ? "an interrupted "
                         + kind.name().toLowerCase(Locale.ROOT)
@@ -28,21 +28,22 @@ public final class StartObstacles {
                 : null;
     }
 
-    /// A standby has no recovery target, and WAL that was replayed past one can't be taken back.
+    /// A standby has no recovery target, and replay past a target cannot be undone.
     ///
-    /// @return null unless somebody else has prepared a point-in-time recovery here
-    static @Nullable String targetedRecovery(PostgresInstance site) throws InterruptedException {
-        boolean modern = site.data.version().atLeast(120_000);
+    /// @return null unless a point-in-time recovery was prepared outside the agent
+    static @Nullable String targetedRecovery(PostgresInstance instance)
+            throws InterruptedException {
+        boolean modern = instance.data.version().atLeast(120_000);
         boolean prepared =
                 modern
-                        ? site.data.hasRecoverySignal() && !site.data.hasStandbySignal()
-                        : site.data.hasStandbySignal()
-                                && site.files.recoverySetting("standby_mode").isEmpty();
-        if (!prepared || site.intents.kind() == Intent.Kind.RECOVERY) {
+                        ? instance.data.hasRecoverySignal() && !instance.data.hasStandbySignal()
+                        : instance.data.hasStandbySignal()
+                                && instance.files.recoverySetting("standby_mode").isEmpty();
+        if (!prepared || instance.intents.kind() == Intent.Kind.RECOVERY) {
             return null;
         }
         for (String target : TARGETS) {
-            if (!(modern ? site.configured(target) : site.files.recoverySetting(target))
+            if (!(modern ? instance.configured(target) : instance.files.recoverySetting(target))
                     .isEmpty()) {
                 return "the data is prepared for a point-in-time recovery ("
                         + target

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The engine's long work, put together from what each part can do.
+/// Dispatches the engine's long-running tasks to the components that implement them.
 public final class Tasks {
 
     private final ServerRuntimeState memory;
@@ -60,66 +60,67 @@ public final class Tasks {
         this.slotProof = slotProof;
     }
 
-    public TaskResult run(PostgresInstance site, PostgresTask task, TaskProgress progress)
+    public TaskResult run(PostgresInstance instance, PostgresTask task, TaskProgress progress)
             throws InterruptedException {
         long fence = memory.fences.get();
-        memory.toTellWhenReady.set(null);
+        memory.pendingCallback.set(null);
         return switch (task) {
-            case PostgresTask.Initialize() -> bootstrap.initialize(site, progress, fence);
-            case PostgresTask.FinishBootstrap() -> bootstrap.finish(site, progress);
-            case PostgresTask.DiscardBootstrap() -> bootstrap.discard(site, progress);
+            case PostgresTask.Initialize() -> bootstrap.initialize(instance, progress, fence);
+            case PostgresTask.FinishBootstrap() -> bootstrap.finish(instance, progress);
+            case PostgresTask.DiscardBootstrap() -> bootstrap.discard(instance, progress);
             case PostgresTask.Clone(Upstream source, boolean baseBackupOnly) ->
-                    cloning.clone(site, source, baseBackupOnly, progress);
+                    cloning.clone(instance, source, baseBackupOnly, progress);
             case PostgresTask.StartPrimary(Duration timeout) ->
-                    start(site, new ServerStart.Mode.Primary(), timeout, progress, fence);
+                    start(instance, new ServerStart.Mode.Primary(), timeout, progress, fence);
             case PostgresTask.StartStandby(Upstream upstream, boolean leading, Duration timeout) ->
                     start(
-                            site,
+                            instance,
                             new ServerStart.Mode.Standby(upstream, leading),
                             timeout,
                             progress,
                             fence);
             case PostgresTask.Stop order -> {
-                TaskResult stopped = stop.stop(site, ServerStop.How.of(order), progress);
-                if (stopped.succeeded() && memory.toldRole == MemberRole.STANDBY_LEADER) {
-                    memory.toldRole = MemberRole.DEMOTED;
+                TaskResult stopped = stop.stop(instance, ServerStop.How.of(order), progress);
+                if (stopped.succeeded() && memory.callbackRole == MemberRole.STANDBY_LEADER) {
+                    memory.callbackRole = MemberRole.DEMOTED;
                 }
                 boolean demoted =
                         stopped.succeeded()
                                 && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
-                yield demoted ? archiveLastWal(site, progress) : stopped;
+                yield demoted ? archiveLastWal(instance, progress) : stopped;
             }
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
-                    restart(site, upstream, timeout, progress, fence);
+                    restart(instance, upstream, timeout, progress, fence);
             case PostgresTask.Promote(var lease, Duration timeout) -> {
                 String warning = slotProof.warning();
-                TaskResult result = promotion.promote(site, lease, timeout, progress);
+                TaskResult result = promotion.promote(instance, lease, timeout, progress);
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {
-                TaskResult result = rewind.run(site, source, progress);
+                TaskResult result = rewind.run(instance, source, progress);
                 memory.rewindFailure =
                         result instanceof TaskResult.Failed(String problem, boolean retry) && retry
-                                ? "the data has to be rewound, but "
+                                ? "the data must be rewound, but "
                                         + problem
-                                        + "; check that postgresql.authentication.rewind may log in to the leader, or reinitialize this member"
+                                        + "; check that postgresql.authentication.rewind can log in to the "
+                                        + "leader, or reinitialize this member"
                                 : null;
                 yield result;
             }
-            case PostgresTask.CrashRecovery() -> CrashRecovery.run(site, memory);
+            case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
-                    copySlots(site, leader, names, progress, fence);
+                    copySlots(instance, leader, names, progress, fence);
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
-                    reinitialize(site, source, baseBackupOnly, progress);
+                    reinitialize(instance, source, baseBackupOnly, progress);
         };
     }
 
-    private TaskResult archiveLastWal(PostgresInstance site, TaskProgress progress)
+    private TaskResult archiveLastWal(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
         progress.detail("archiving the shutdown checkpoint");
         String problem;
         try {
-            problem = new ArchiveCommands(site).archiveShutdownCheckpoint();
+            problem = new ArchiveCommands(instance).archiveShutdownCheckpoint();
         } catch (IOException e) {
             problem = e.toString();
         }
@@ -129,37 +130,38 @@ public final class Tasks {
                         : MemberStatus.NOT_ARCHIVED
                                 + " ("
                                 + problem
-                                + "); archive the last WAL segments by hand before a cluster that reads the archive is promoted";
+                                + "); archive the last WAL segments manually before promoting a "
+                                + "cluster that restores from the archive";
         memory.notArchived = alarm;
         return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm, false);
     }
 
     private TaskResult start(
-            PostgresInstance site,
+            PostgresInstance instance,
             ServerStart.Mode mode,
             Duration timeout,
             TaskProgress progress,
             long fence)
             throws InterruptedException {
         progress.state(PostgresState.STARTING);
-        TaskResult result = start.start(site, mode, timeout, fence);
-        // A member that comes back in another role has changed its role rather than started.
-        MemberRole told = memory.toldRole;
+        TaskResult result = start.start(instance, mode, timeout, fence);
+        // A member that restarts in another role gets on_role_change instead of on_start.
+        MemberRole previous = memory.callbackRole;
         boolean wasOther =
-                told != null
-                        && told != MemberRole.UNINITIALIZED
-                        && !Callbacks.isSameRole(told, memory.role);
+                previous != null
+                        && previous != MemberRole.UNINITIALIZED
+                        && !Callbacks.isSameRole(previous, memory.role);
         return started(
-                site,
+                instance,
                 result,
                 wasOther ? Callbacks.Event.ON_ROLE_CHANGE : Callbacks.Event.ON_START,
                 PostgresState.START_FAILED,
                 progress);
     }
 
-    /// What follows a start, or is kept for when it is over.
+    /// Runs the steps that follow a start, or defers them until the start completes.
     private TaskResult started(
-            PostgresInstance site,
+            PostgresInstance instance,
             TaskResult result,
             Callbacks.Event event,
             PostgresState whenFailed,
@@ -168,13 +170,13 @@ public final class Tasks {
         switch (result) {
             case TaskResult.Succeeded _ -> {
                 progress.state(PostgresState.RUNNING);
-                settle(site);
-                tell(site, event);
+                settle(instance);
+                runCallback(instance, event);
             }
-            case TaskResult.StillStarting _ -> memory.toTellWhenReady.set(event);
+            case TaskResult.StillStarting _ -> memory.pendingCallback.set(event);
             case TaskResult.Failed _ -> {
                 progress.state(whenFailed);
-                startFailed(site);
+                startFailed(instance);
             }
             case TaskResult.Cancelled _ -> {}
         }
@@ -182,42 +184,41 @@ public final class Tasks {
     }
 
     /// A leader whose server does not start gives up its key.
-    private void startFailed(PostgresInstance site) {
-        MemberRole told = memory.toldRole;
-        if (told != null
-                && (told.isPrimary() || told == MemberRole.STANDBY_LEADER)
-                && Callbacks.isSameRole(told, memory.role)) {
-            configuration.changeRole(site, MemberRole.DEMOTED);
+    private void startFailed(PostgresInstance instance) {
+        MemberRole previous = memory.callbackRole;
+        if (previous != null
+                && (previous.isPrimary() || previous == MemberRole.STANDBY_LEADER)
+                && Callbacks.isSameRole(previous, memory.role)) {
+            configuration.changeRole(instance, MemberRole.DEMOTED);
         }
     }
 
-    private void settle(PostgresInstance site) throws InterruptedException {
-        Bootstrap.saveBackups(site);
+    private void settle(PostgresInstance instance) throws InterruptedException {
+        Bootstrap.saveBackups(instance);
         if (memory.rewriteWhenReady) {
-            configuration.catchUp(site);
+            configuration.catchUp(instance);
         }
     }
 
-    private void tell(PostgresInstance site, Callbacks.Event event) {
-        memory.toldRole = memory.role;
-        callbacks.call(site.settings, event, memory.role);
+    private void runCallback(PostgresInstance instance, Callbacks.Event event) {
+        memory.callbackRole = memory.role;
+        callbacks.call(instance.settings, event, memory.role);
     }
 
-    /// The server takes connections: whoever looked has seen it. Now comes what had to wait for
-    /// that.
-    public void seenReady(PostgresInstance site) {
-        Callbacks.Event event = memory.toTellWhenReady.getAndSet(null);
+    /// Called when a probe finds the server accepting connections. Runs the deferred steps.
+    public void seenReady(PostgresInstance instance) {
+        Callbacks.Event event = memory.pendingCallback.getAndSet(null);
         if (event != null) {
-            tell(site, event);
+            runCallback(instance, event);
         } else if (!memory.rewriteWhenReady || memory.bootstrapping) {
             return;
         }
-        // Who looks doesn't wait for disks.
+        // The probing thread must not wait for disk I/O.
         Thread.ofVirtual()
                 .name("settle-server")
                 .start(() -> {
                     try {
-                        settle(site);
+                        settle(instance);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
@@ -225,18 +226,19 @@ public final class Tasks {
     }
 
     private TaskResult restart(
-            PostgresInstance site,
+            PostgresInstance instance,
             @Nullable Upstream upstream,
             Duration timeout,
             TaskProgress progress,
             long fence)
             throws InterruptedException {
         String obstacle =
-                site.postmaster.find() == null ? null : configuration.restartObstacle(site);
+                instance.postmaster.find() == null ? null : configuration.restartObstacle(instance);
         if (obstacle != null) {
-            return new TaskResult.Failed("the server is left as it runs: " + obstacle, true);
+            return new TaskResult.Failed(
+                    "restart refused, the server keeps running: " + obstacle, true);
         }
-        boolean standby = site.data.hasRecoverySignal();
+        boolean standby = instance.data.hasRecoverySignal();
         Upstream follow = upstream != null ? upstream : memory.upstream;
         TaskProgress restarting =
                 new TaskProgress() {
@@ -259,7 +261,7 @@ public final class Tasks {
 
         TaskResult stopped =
                 stop.stop(
-                        site,
+                        instance,
                         new ServerStop.How(PostgresTask.Stop.Mode.FAST, true, null, false),
                         restarting);
         if (!stopped.succeeded()) {
@@ -273,23 +275,26 @@ public final class Tasks {
                                 ? new ServerStart.Mode.AsLeft()
                                 : new ServerStart.Mode.Standby(follow, memory.leading);
         return started(
-                site,
-                start.start(site, mode, timeout, fence),
+                instance,
+                start.start(instance, mode, timeout, fence),
                 Callbacks.Event.ON_RESTART,
                 PostgresState.RESTART_FAILED,
                 progress);
     }
 
     private TaskResult reinitialize(
-            PostgresInstance site, Upstream source, boolean baseBackupOnly, TaskProgress progress)
+            PostgresInstance instance,
+            Upstream source,
+            boolean baseBackupOnly,
+            TaskProgress progress)
             throws InterruptedException {
-        String refusal = cloning.refusal(site, source, baseBackupOnly);
+        String refusal = cloning.refusal(instance, source, baseBackupOnly);
         if (refusal != null) {
             return new TaskResult.Failed(refusal, true);
         }
         TaskResult stopped =
                 stop.stop(
-                        site,
+                        instance,
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.IMMEDIATE,
                                 false,
@@ -297,37 +302,37 @@ public final class Tasks {
                                 true),
                         progress);
         return stopped.succeeded()
-                ? cloning.replace(site, source, baseBackupOnly, progress)
+                ? cloning.replace(instance, source, baseBackupOnly, progress)
                 : stopped;
     }
 
     private TaskResult copySlots(
-            PostgresInstance site,
+            PostgresInstance instance,
             Upstream leader,
             java.util.Set<String> names,
             TaskProgress progress,
             long fence)
             throws InterruptedException {
-        LogicalSlotCopy.Fetched fetched = logicalSlots.fetch(site, leader, names);
+        LogicalSlotCopy.Fetched fetched = logicalSlots.fetch(instance, leader, names);
         if (fetched.problem() != null) {
             return new TaskResult.Failed(fetched.problem(), true);
         }
-        ServerAddress address = RecoverySettings.address(leader, site.settings);
+        ServerAddress address = RecoverySettings.address(leader, instance.settings);
         Lsn oldest = fetched.oldest();
         if (address == null || oldest == null) {
             return TaskResult.success();
         }
-        try (SlotWal wal = new SlotWal(site, address, oldest)) {
+        try (SlotWal wal = new SlotWal(instance, address, oldest)) {
             wal.download();
-            return restartWithSlots(site, leader, fetched.states(), wal, progress, fence);
+            return restartWithSlots(instance, leader, fetched.states(), wal, progress, fence);
         } catch (IOException | SQLException e) {
             return new TaskResult.Failed(
-                    "the WAL that the slots need can't be copied: " + e.getMessage(), true);
+                    "could not copy the WAL required by the slots: " + e.getMessage(), true);
         }
     }
 
     private TaskResult restartWithSlots(
-            PostgresInstance site,
+            PostgresInstance instance,
             Upstream leader,
             Map<String, byte[]> states,
             SlotWal wal,
@@ -337,17 +342,17 @@ public final class Tasks {
         Upstream upstream = memory.upstream;
         TaskResult stopped =
                 stop.stop(
-                        site,
+                        instance,
                         new ServerStop.How(PostgresTask.Stop.Mode.FAST, false, null, true),
                         progress);
         if (!stopped.succeeded()) {
             return stopped;
         }
         slotProof.copied(states.keySet());
-        String problem = logicalSlots.install(site, states, wal);
+        String problem = logicalSlots.install(instance, states, wal);
         ServerStart.Mode mode =
                 new ServerStart.Mode.Standby(upstream != null ? upstream : leader, memory.leading);
-        TaskResult started = start(site, mode, site.settings.startTimeout, progress, fence);
+        TaskResult started = start(instance, mode, instance.settings.startTimeout, progress, fence);
         return started.succeeded() && problem != null
                 ? new TaskResult.Failed(problem, true)
                 : started;

@@ -27,8 +27,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Carries logical replication slots from the leader to this standby: their state files, while the
-/// server is down.
+/// Copies logical replication slots from the leader to this standby. The state files are installed
+/// while the server is stopped.
 public final class LogicalSlotCopy {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
@@ -38,8 +38,8 @@ public final class LogicalSlotCopy {
     public record Fetched(
             Map<String, byte[]> states, @Nullable Lsn oldest, @Nullable String problem) {}
 
-    public Fetched fetch(PostgresInstance site, Upstream leader, Set<String> names) {
-        ServerAddress address = RecoverySettings.address(leader, site.settings);
+    public Fetched fetch(PostgresInstance instance, Upstream leader, Set<String> names) {
+        ServerAddress address = RecoverySettings.address(leader, instance.settings);
         Map<String, byte[]> states = new HashMap<>();
         String list =
                 names.stream()
@@ -49,8 +49,8 @@ public final class LogicalSlotCopy {
         if (address == null || list.isEmpty()) {
             return new Fetched(states, null, "there is no leader to copy slots from");
         }
-        // Those that PostgreSQL carries by itself are left to it.
-        String others = site.data.version().atLeast(170_000) ? " AND NOT failover" : "";
+        // Skip failover slots, which PostgreSQL synchronizes itself.
+        String others = instance.data.version().atLeast(170_000) ? " AND NOT failover" : "";
         String sql =
                 "SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state') AS state,"
                         + " restart_lsn::text AS needs"
@@ -59,7 +59,7 @@ public final class LogicalSlotCopy {
                         + list
                         + ")"
                         + others;
-        try (Connection connection = Sql.open(SourceCheck.target(site, address));
+        try (Connection connection = Sql.open(SourceCheck.target(instance, address));
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             Lsn oldest = null;
@@ -75,16 +75,17 @@ public final class LogicalSlotCopy {
             return new Fetched(
                     states,
                     null,
-                    "slots can't be read from " + address.urlForm() + ": " + Sql.problem(e));
+                    "could not read the slots from " + address.urlForm() + ": " + Sql.problem(e));
         }
     }
 
-    /// Null when all are in place, else why not.
-    public @Nullable String install(PostgresInstance site, Map<String, byte[]> states, SlotWal wal)
+    /// Returns null if all slots were installed, otherwise the reason.
+    public @Nullable String install(
+            PostgresInstance instance, Map<String, byte[]> states, SlotWal wal)
             throws InterruptedException {
-        Path slots = site.data.file("pg_replslot");
+        Path slots = instance.data.file("pg_replslot");
         try {
-            // The shutdown has made a restart point, which removes old WAL.
+            // The shutdown has performed a restartpoint, which removes old WAL.
             wal.download();
             wal.install();
             for (Map.Entry<String, byte[]> e : states.entrySet()) {
@@ -93,7 +94,7 @@ public final class LogicalSlotCopy {
             AtomicFile.sync(slots);
             return null;
         } catch (IOException | SQLException e) {
-            return "the slots can't be installed: " + e;
+            return "could not install the slots: " + e;
         }
     }
 

@@ -20,26 +20,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the replication slots in line with a plan: one slot at a time, and one that can't be
-/// brought in line keeps none of the others from it.
+/// Reconciles the replication slots with a plan, one slot at a time. A failure of one slot does not
+/// affect the others.
 public final class ReplicationSlots {
 
     private static final System.Logger LOG = System.getLogger(ReplicationSlots.class.getName());
     private static final int CAN_ADVANCE = 110_000;
     private static final String WAL_IS_GONE = "58P01";
 
-    /// @param by what isn't done by then is left to another time
-    public OrderResult sync(PostgresInstance site, SlotPlan plan, Deadline by)
+    /// @param by the deadline; remaining work is left to a later call
+    public OrderResult sync(PostgresInstance instance, SlotPlan plan, Deadline by)
             throws InterruptedException {
         try {
-            return new Pass(site, plan, by).run();
+            return new Pass(instance, plan, by).run();
         } catch (SQLException e) {
-            return new OrderResult.Failed("replication slots can't be read: " + Sql.problem(e));
+            return new OrderResult.Failed(
+                    "could not read the replication slots: " + Sql.problem(e));
         }
     }
 
     private static final class Pass {
-        private final PostgresInstance site;
+        private final PostgresInstance instance;
         private final SlotPlan plan;
 
         private final Deadline by;
@@ -48,20 +49,20 @@ public final class ReplicationSlots {
         private final Map<String, SlotFacts> slots;
         private final List<String> problems = new ArrayList<>();
 
-        Pass(PostgresInstance site, SlotPlan plan, Deadline by) throws SQLException {
-            this.site = site;
+        Pass(PostgresInstance instance, SlotPlan plan, Deadline by) throws SQLException {
+            this.instance = instance;
             this.plan = plan;
 
             this.by = by;
-            version = Integer.parseInt(String.valueOf(site.sql.one("SHOW server_version_num")));
-            standby = "t".equals(site.sql.one("SELECT pg_is_in_recovery()"));
+            version = Integer.parseInt(String.valueOf(instance.sql.one("SHOW server_version_num")));
+            standby = "t".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
             int running = version;
-            slots = site.sql.call(connection -> read(connection, running));
+            slots = instance.sql.call(connection -> read(connection, running));
         }
 
         OrderResult run() {
             new HashMap<>(slots).forEach(this::dropIfWrong);
-            // A logical one waits for transactions that write; standbys need theirs before.
+            // Physical slots first: creating a logical slot waits for running write transactions.
             plan.wanted()
                     .forEach((name, wanted) -> {
                         if (wanted.definition() instanceof SlotDefinition.Physical) {
@@ -88,9 +89,12 @@ public final class ReplicationSlots {
             }
             String why =
                     leftover
-                            ? "it is from when this was a primary, and PostgreSQL brings the new primary's"
+                            ? "it dates from when this server was a primary, and PostgreSQL will "
+                                    + "synchronize it from the new primary"
                             : wanted == null
-                                    ? (plan.keepUnknown() ? null : "nobody needs it")
+                                    ? (plan.keepUnknown()
+                                            ? null
+                                            : "it is not required by any member or setting")
                                     : whyWrong(wanted, slot);
             if (why != null && !slot.active() && did("dropping " + name, dropping(name))) {
                 LOG.log(System.Logger.Level.INFO, "Dropped replication slot {0}: {1}", name, why);
@@ -100,15 +104,15 @@ public final class ReplicationSlots {
 
         private @Nullable String whyWrong(SlotPlan.Wanted wanted, SlotFacts slot) {
             if (!matches(wanted.definition(), slot)) {
-                return "it is of another kind than wanted";
+                return "its type, database or plugin differs from the configuration";
             }
-            // A consumer would not notice that its logical slot on the primary is a new one.
+            // A consumer would not notice that its logical slot on the primary was recreated.
             if (slot.lost() && !plan.keepUnknown() && (standby || !slot.logical())) {
-                return "the WAL it needs is gone";
+                return "its required WAL has been removed";
             }
             boolean physical = wanted.definition() instanceof SlotDefinition.Physical;
             if (physical && plan.cleanXmin() && !wanted.expectedActive() && slot.xmin()) {
-                return "it holds back vacuum for nobody";
+                return "it is unused and holds back vacuum";
             }
             boolean idle = physical && version >= CAN_ADVANCE && !wanted.expectedActive();
             return idle && slot.position() == null ? "it reserves no WAL" : null;
@@ -137,7 +141,7 @@ public final class ReplicationSlots {
             }
         }
 
-        /// A standby's logical slots are copies; a missing one is copied by a task of its own.
+        /// A standby's logical slots are copies. A separate task copies a missing one.
         private void logical(
                 String name,
                 SlotDefinition.Logical wanted,
@@ -155,10 +159,10 @@ public final class ReplicationSlots {
                 return;
             }
             if (by.hasPassed()) {
-                problems.add(name + ": there was no time left for it");
+                problems.add(name + ": skipped because the timeout expired");
                 return;
             }
-            try (Connection there = Sql.open(site.local().into(wanted.database()))) {
+            try (Connection there = Sql.open(instance.local().into(wanted.database()))) {
                 if (slot == null) {
                     Sql.execute(
                             there,
@@ -180,12 +184,13 @@ public final class ReplicationSlots {
             }
         }
 
-        /// The copy is of a time when the leader's slot needed WAL that this server never had.
+        /// The slot was copied when it needed WAL that this server never had.
         private void dropForAnotherCopy(String name) {
             if (did("dropping " + name, dropping(name))) {
                 LOG.log(
                         System.Logger.Level.INFO,
-                        "Dropped replication slot {0}: the WAL it needs is not here; it will be copied again",
+                        "Dropped replication slot {0}: its required WAL is missing on this "
+                                + "server; the slot will be copied again",
                         name);
             }
         }
@@ -202,7 +207,7 @@ public final class ReplicationSlots {
                     + ")";
         }
 
-        /// PostgreSQL 17 and later keeps copies of such slots on standbys where it is told to.
+        /// PostgreSQL 17 and later synchronizes failover slots to standbys if configured to.
         private boolean carriedByPostgres(Connection there) throws SQLException {
             return version >= 170_000 && "on".equals(Sql.one(there, "SHOW sync_replication_slots"));
         }
@@ -211,7 +216,7 @@ public final class ReplicationSlots {
             return position != null && slot.position() != null && position.isAfter(slot.position());
         }
 
-        /// PostgreSQL itself goes no further than what it has flushed or replayed.
+        /// PostgreSQL never advances a slot past the flushed or replayed position.
         private void advance(String name, SlotFacts slot, @Nullable Lsn position) {
             if (version >= CAN_ADVANCE && position != null && behind(slot, position)) {
                 var _ = did("advancing " + name, advancing(name, position.toString()));
@@ -220,7 +225,7 @@ public final class ReplicationSlots {
 
         private boolean did(String what, String sql) {
             try {
-                site.sql.execute(sql);
+                instance.sql.execute(sql);
                 return true;
             } catch (SQLException e) {
                 problems.add(what + ": " + Sql.problem(e));

@@ -21,12 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a standby's copies of logical slots would work after its promotion.
+/// Verifies that a standby's copies of logical slots would work after its promotion.
 ///
-/// Decoding old changes takes old rows of the catalogue. The primary's own slots keep them there;
-/// but as these go on, vacuum removes rows that a copy, which lags behind, still needs. From when
-/// the standby's feedback has arrived in its physical slot on the primary they are kept for the
-/// copies, too.
+/// Decoding old changes requires old catalog rows. The primary's own slots retain them, but as
+/// those slots advance, vacuum removes rows that a lagging copy still needs. The rows are retained
+/// for the copies too once the standby's feedback has reached its physical slot on the primary.
 public final class SlotProof {
 
     private static final String ON_PRIMARY =
@@ -39,18 +38,18 @@ public final class SlotProof {
 
     private final Set<String> proven = new HashSet<>();
 
-    /// Those that were here at the last look.
+    /// The unverified slots at the last probe.
     private final Set<String> unproven = new TreeSet<>();
 
-    /// Who was asked; a new leader has to be asked anew.
+    /// The leader that was queried. Verification restarts with a new leader.
     private @Nullable Upstream leader;
 
-    /// What the leader had kept for its own slots when our feedback was first seen there.
+    /// The oldest `catalog_xmin` of the leader's slots when this standby's feedback was first seen.
     private @Nullable Integer horizon;
 
-    /// The same slots of a standby, with those copies marked that nothing is proven about.
+    /// Returns a standby's slots with the unverified copies marked.
     ///
-    /// @param permanent the slots that every member is to have
+    /// @param permanent the slots that every member should have
     public synchronized Map<String, SlotFacts> judged(
             Map<String, SlotFacts> slots, Set<String> permanent) {
         Map<String, SlotFacts> result = new HashMap<>(slots);
@@ -69,44 +68,45 @@ public final class SlotProof {
         return result;
     }
 
-    /// What to tell after a promotion; null when every copy is as good as the slot that it was made
-    /// from.
+    /// Returns a warning to report after a promotion; null if all copies are verified.
     public synchronized @Nullable String warning() {
         return unproven.isEmpty()
                 ? null
                 : "logical slots "
                         + unproven
-                        + " had only just been copied: a reader that can't go on from one of them"
-                        + " has to begin anew";
+                        + " were copied too recently to be verified: a consumer that cannot "
+                        + "resume from its slot must be reinitialized";
     }
 
-    /// They were copied anew.
+    /// Marks slots as newly copied, and thus unverified.
     public synchronized void copied(Collection<String> names) {
         proven.removeAll(names);
     }
 
-    public synchronized OrderResult prove(PostgresInstance site, PostgresOrder.ProveSlots order) {
+    public synchronized OrderResult prove(
+            PostgresInstance instance, PostgresOrder.ProveSlots order) {
         if (!order.leader().equals(leader)) {
             leader = order.leader();
             horizon = null;
             proven.clear();
         }
-        ServerAddress address = RecoverySettings.address(order.leader(), site.settings);
+        ServerAddress address = RecoverySettings.address(order.leader(), instance.settings);
         if (address == null) {
-            return new OrderResult.Failed("there is no leader to ask");
+            return new OrderResult.Failed("there is no leader to query");
         }
-        try (Connection primary = Sql.open(SourceCheck.target(site, address))) {
+        try (Connection primary = Sql.open(SourceCheck.target(instance, address))) {
             Integer kept = keptFor(order.feedbackSlot(), primary);
             if (kept != null && horizon != null && !isBefore(kept, horizon)) {
-                proven.addAll(site.sql.call(here -> covered(here, kept)));
+                proven.addAll(instance.sql.call(here -> covered(here, kept)));
             }
             return OrderResult.DONE;
         } catch (SQLException e) {
-            return new OrderResult.Failed("logical slots can't be compared: " + Sql.problem(e));
+            return new OrderResult.Failed("could not compare the logical slots: " + Sql.problem(e));
         }
     }
 
-    /// What the leader keeps for this standby; null while no feedback has arrived.
+    /// Returns the `catalog_xmin` that the leader retains for this standby; null until feedback has
+    /// arrived.
     private @Nullable Integer keptFor(String slot, Connection primary) throws SQLException {
         Integer ours = null;
         Integer oldest = null;
@@ -129,7 +129,7 @@ public final class SlotProof {
         return ours;
     }
 
-    /// The local slots that need nothing older than what the leader keeps.
+    /// Returns the local slots that need nothing older than what the leader retains.
     private static Set<String> covered(Connection here, int kept) throws SQLException {
         Set<String> names = new HashSet<>();
         try (Statement statement = here.createStatement();
@@ -148,7 +148,7 @@ public final class SlotProof {
         return number == null ? null : Integer.parseUnsignedInt(number);
     }
 
-    /// Transaction numbers go round in a circle of 2^32.
+    /// Transaction IDs wrap around at 2^32.
     private static boolean isBefore(int one, int other) {
         return one - other < 0;
     }

@@ -30,38 +30,38 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Fetches the WAL that a copied logical slot needs and the standby does not have: its consumer may
+/// Fetches the WAL that a copied logical slot needs and the standby lacks. The slot's consumer may
 /// be further behind than the base backup.
 ///
-/// The files get their names only while the server is down. A running server would remove them,
-/// since no slot holds them yet.
+/// The files get their final names only while the server is stopped. A running server would remove
+/// them, because no slot retains them yet.
 public final class SlotWal implements AutoCloseable {
 
     private static final String SUFFIX = ".slot-copy";
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
     private static final int CHUNK_BYTES = 1 << 20;
 
-    private final PostgresInstance site;
+    private final PostgresInstance instance;
     private final ServerAddress source;
     private final Lsn from;
     private final Path directory;
 
-    public SlotWal(PostgresInstance site, ServerAddress source, Lsn from) {
-        this.site = site;
+    public SlotWal(PostgresInstance instance, ServerAddress source, Lsn from) {
+        this.instance = instance;
         this.source = source;
         this.from = from;
-        directory = site.data.walDirectory();
+        directory = instance.data.walDirectory();
     }
 
-    /// Downloads what is missing now. A second call adds what the server has removed meanwhile.
+    /// Downloads the missing segments. A second call adds those that the server has removed since.
     public void download() throws IOException, SQLException, InterruptedException {
         try (Connection connection =
-                Sql.open(SourceCheck.target(site, source).patient(READ_TIMEOUT))) {
+                Sql.open(SourceCheck.target(instance, source).withTimeout(READ_TIMEOUT))) {
             Map<String, WalSegment> missing = missing(connection);
             long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
             if (bytes > directory.toFile().getUsableSpace() / 2) {
                 throw new IOException(
-                        "%d MB are more than half of the free space in %s"
+                        "the required %d MB exceed half of the free space in %s"
                                 .formatted(bytes >> 20, directory));
             }
             for (Map.Entry<String, WalSegment> file : missing.entrySet()) {
@@ -70,12 +70,12 @@ public final class SlotWal implements AutoCloseable {
         }
     }
 
-    /// From the standby's last restart point on it has everything, or will receive it.
+    /// The standby has, or will receive, all WAL from its last restartpoint on.
     private Map<String, WalSegment> missing(Connection connection)
             throws IOException, SQLException, InterruptedException {
-        ControlFile.Read control = site.control.readAll(Binaries.QUICK);
+        ControlFile.Read control = instance.control.readAll(Binaries.QUICK);
         if (control == null) {
-            throw new IOException("the control file can't be read");
+            throw new IOException("could not read the control file");
         }
         Lsn redo =
                 Lsn.parse(
@@ -107,7 +107,7 @@ public final class SlotWal implements AutoCloseable {
                                 staged(name),
                                 options,
                                 PosixFilePermissions.asFileAttribute(
-                                        AtomicFile.permissionsIn(site.data.root())));
+                                        AtomicFile.permissionsIn(instance.data.root())));
                 Statement statement = connection.createStatement()) {
             for (long offset = 0; offset < size; offset += CHUNK_BYTES) {
                 String read =
@@ -133,7 +133,7 @@ public final class SlotWal implements AutoCloseable {
         return directory.resolve(name + SUFFIX);
     }
 
-    /// Puts the files in place, marked as archived: that is the leader's job.
+    /// Installs the files and marks them as archived, because the leader archives them.
     void install() throws IOException {
         for (Path file : stagedFiles()) {
             String name = file.getFileName().toString().replace(SUFFIX, "");

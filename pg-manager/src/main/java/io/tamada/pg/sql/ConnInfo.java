@@ -33,7 +33,7 @@ public final class ConnInfo {
                     "target_session_attrs",
                     "sslnegotiation");
 
-    /// Keys that older client libraries refuse.
+    /// Keys that older client libraries reject, with the first version that accepts them.
     private static final Map<String, Integer> SINCE =
             Map.of(
                     "passfile", 100_000,
@@ -76,7 +76,7 @@ public final class ConnInfo {
         return this;
     }
 
-    /// As text for a client library of that version.
+    /// Formats the string for a client library of the given version.
     public String text(PgVersion version) {
         StringBuilder text = new StringBuilder();
         for (String key : ORDER) {

@@ -12,17 +12,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The agent's one long-lived session on the local server. Monitoring, reconfiguration, slot
-/// maintenance and promotion run over it, so they go on when no connection is free or the password
-/// has changed.
+/// The agent's persistent session on the local server. Monitoring, reconfiguration, slot
+/// maintenance and promotion use it, so they keep working when no connection is free or the
+/// password has changed.
 ///
-/// One statement is in flight at a time, on a thread of its own. A caller that stops waiting leaves
-/// the session open, and the server ends the statement by its `statement_timeout`.
+/// One statement runs at a time, on a separate thread. If a caller stops waiting, the session stays
+/// open and `statement_timeout` ends the statement.
 public final class KeptSession implements AutoCloseable {
 
     private static final Duration WAIT = Duration.ofSeconds(3);
 
-    /// A backend that has ignored its statement timeout for this long is given up.
+    /// The session is closed if the backend has not responded for this long despite its statement
+    /// timeout.
     private static final int NETWORK_TIMEOUT_MILLIS = 10_000;
 
     private static final String NO_IDLE_TIMEOUT =
@@ -68,7 +69,7 @@ public final class KeptSession implements AutoCloseable {
         long end = System.nanoTime() + atMost.toNanos();
         try {
             if (!turn.tryAcquire(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new SQLTimeoutException("an earlier statement is still unanswered");
+                throw new SQLTimeoutException("an earlier statement is still running");
             }
             FutureTask<T> task =
                     new FutureTask<>(() -> {
@@ -81,7 +82,7 @@ public final class KeptSession implements AutoCloseable {
             Thread.ofVirtual().name("kept-session").start(task);
             return task.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new SQLTimeoutException("no answer in time", e);
+            throw new SQLTimeoutException("timed out waiting for a response", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted", e);
@@ -120,7 +121,8 @@ public final class KeptSession implements AutoCloseable {
         return kept.isClosed() || state.startsWith("08") || state.startsWith("57P");
     }
 
-    /// Since PostgreSQL 12 a WAL sender does not count against `max_connections`, and it takes SQL.
+    /// Since PostgreSQL 12 a WAL sender does not count against `max_connections`, and it accepts
+    /// SQL.
     private Connection open() throws SQLException {
         usesWalSender = false;
         try {
@@ -145,7 +147,8 @@ public final class KeptSession implements AutoCloseable {
         return usesWalSender;
     }
 
-    /// An ordinary connection is free again, and a standby may need the WAL sender.
+    /// Releases the WAL sender once a regular connection is available, because a standby may need
+    /// it.
     public void releaseWalSender() {
         if (usesWalSender) {
             drop();
@@ -164,7 +167,7 @@ public final class KeptSession implements AutoCloseable {
     public void close() {
         closed = true;
         if (turn.tryAcquire()) {
-            // In an orderly way, or the server logs a lost connection.
+            // Close gracefully, or the server logs a lost connection.
             Sql.closeQuietly(connection);
             turn.release();
         }

@@ -2,7 +2,7 @@ package io.tamada.pg.sql;
 
 import java.util.Set;
 
-/// Where the server on this machine is reached.
+/// Selects the address for local connections to the server.
 public final class LocalAddress {
 
     private static final Set<String> EVERYWHERE =

@@ -2,8 +2,8 @@ package io.tamada.pg.sql;
 
 import java.util.regex.Pattern;
 
-/// What functions and columns were called before PostgreSQL 10: WAL was "xlog", a position in it a
-/// "location".
+/// Translates function and column names for versions before PostgreSQL 10, which use "xlog" for WAL
+/// and "location" for LSN.
 public final class OldNames {
 
     private static final Pattern WAL = Pattern.compile("\\b(pg_(?:[a-z]+_)*)wal([a-z_]*\\()");
@@ -12,7 +12,7 @@ public final class OldNames {
 
     private OldNames() {}
 
-    /// The same statement as a server of this version understands it.
+    /// Returns the statement with the names that this server version uses.
     public static String in(int version, String sql) {
         if (version >= 100_000) {
             return sql;

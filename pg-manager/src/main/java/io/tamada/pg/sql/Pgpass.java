@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The file that keeps a password for libpq: nobody else can read it, not even for a moment.
+/// Writes a libpq password file, which is never readable by other users.
 public final class Pgpass {
 
     private Pgpass() {}

@@ -6,16 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a server listens.
+/// The address of a server.
 ///
-/// @param host a name or an address without brackets, a directory with a socket, or several with
-///   commas
-/// @param port its port, or as many as there are hosts with commas
+/// @param host a host name, an IP address without brackets or a socket directory; or several,
+///   separated by commas
+/// @param port the port, or one port per host, separated by commas
 public record ServerAddress(String host, String port) {
 
     public static final int DEFAULT_PORT = 5432;
 
-    /// Reads `host`, `host:port`, `[v6]:port`, `a,b:port`.
+    /// Parses `host`, `host:port`, `[v6]:port` or `a,b:port`. As in Patroni, the port follows the
+    /// last colon, so `::1:5432` is port 5432 of `::1`, unless what precedes that colon is not an
+    /// address.
     public static ServerAddress parse(String place, String text) {
         int bracket = text.lastIndexOf(']');
         int colon = text.lastIndexOf(':');
@@ -38,8 +40,8 @@ public record ServerAddress(String host, String port) {
         }
     }
 
-    /// Reads the address out of `postgres://host:port,host:port/database?…`; null when it isn't
-    /// one.
+    /// Parses the address in `postgres://host:port,host:port/database?…`; null if the URL is
+    /// invalid.
     public static @Nullable ServerAddress ofUrl(String url) {
         int scheme = url.indexOf("://");
         if (scheme < 0) {
@@ -71,7 +73,7 @@ public record ServerAddress(String host, String port) {
                 String.join(",", hosts), onePort ? ports.getFirst() : String.join(",", ports));
     }
 
-    /// As in a URL: an IPv6 address gets brackets.
+    /// Formats the address for a URL, with brackets around an IPv6 address.
     public String urlForm() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
@@ -84,7 +86,7 @@ public record ServerAddress(String host, String port) {
         return List.of(host.split(",", -1));
     }
 
-    /// Each host by itself.
+    /// Returns one address per host.
     public List<ServerAddress> each() {
         String[] ports = port.split(",", -1);
         List<ServerAddress> each = new ArrayList<>();

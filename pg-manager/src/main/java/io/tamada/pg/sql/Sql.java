@@ -18,13 +18,12 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/// Connections to PostgreSQL, each with limits on connecting, on every answer and on every
-/// statement.
+/// Opens PostgreSQL connections with connect, response and statement timeouts.
 public final class Sql {
 
     private static final Driver DRIVER = new Driver();
 
-    /// libpq's names of connection settings to the driver's.
+    /// Maps libpq connection setting names to those of the driver.
     private static final Map<String, String> DRIVER_NAMES =
             Map.of(
                     "sslmode", "sslmode",
@@ -37,9 +36,9 @@ public final class Sql {
 
     private Sql() {}
 
-    /// Where to, as whom, and how patiently.
+    /// The address, role and timeouts of a connection.
     ///
-    /// @param readWriteOnly of several hosts the one that accepts writes
+    /// @param readWriteOnly whether to select, among several hosts, the one that accepts writes
     /// @param statementTimeout zero for none
     public record Target(
             ServerAddress address,
@@ -75,8 +74,8 @@ public final class Sql {
                     statementTimeout);
         }
 
-        /// With all the time that the work may take.
-        public Target patient(Duration atMost) {
+        /// Returns this target with the given response timeout and no statement timeout.
+        public Target withTimeout(Duration atMost) {
             return new Target(
                     address,
                     database,
@@ -91,7 +90,7 @@ public final class Sql {
 
     public enum Replication {
         NO,
-        /// Replication commands and nothing else; `pg_hba.conf` has lines of its own for it.
+        /// Replication commands only. Requires a `replication` line in `pg_hba.conf`.
         PHYSICAL,
         /// Replication commands and SQL in a database.
         DATABASE
@@ -145,7 +144,7 @@ public final class Sql {
         PemSocketFactory.useFor(p);
         Connection connection = DRIVER.connect(url(target, p), p);
         if (connection == null) {
-            throw new SQLException("not an address of PostgreSQL: " + target.address().urlForm());
+            throw new SQLException("invalid PostgreSQL address: " + target.address().urlForm());
         }
         return connection;
     }
@@ -187,7 +186,7 @@ public final class Sql {
     }
 
     private static String forServer(Connection connection, String sql) throws SQLException {
-        // Known from the start of the connection: no question to the server.
+        // The version is known from connection startup, so this needs no round trip.
         return OldNames.in(connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
     }
 
@@ -196,7 +195,7 @@ public final class Sql {
             try {
                 connection.close();
             } catch (SQLException e) {
-                // It is gone either way.
+                // The connection is closed either way.
             }
         }
     }
@@ -207,12 +206,12 @@ public final class Sql {
             try {
                 connection.abort(Runnable::run);
             } catch (SQLException e) {
-                // It is gone either way.
+                // The connection is closed either way.
             }
         }
     }
 
-    /// The postmaster lives, and takes no connections yet or any more.
+    /// Whether the server rejected the connection because it is starting up or shutting down.
     public static boolean isStarting(SQLException e) {
         return "57P03".equals(e.getSQLState());
     }
@@ -237,13 +236,13 @@ public final class Sql {
         return "\"" + name.replace("\"", "\"\"") + "\"";
     }
 
-    /// One line about what went wrong, in the server's words.
+    /// Returns the first line of the server's error message.
     public static String problem(SQLException e) {
         String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
         for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof InvocationTargetException failed
                     && failed.getCause() instanceof IOException unusable) {
-                return "the TLS files can't be used: " + unusable.getMessage();
+                return "could not load the TLS files: " + unusable.getMessage();
             }
         }
         String state = e.getSQLState();

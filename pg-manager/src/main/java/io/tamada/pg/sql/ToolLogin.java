@@ -10,12 +10,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What a PostgreSQL program needs to log in, without a secret in its arguments: a password file of
-/// its own, deleted afterwards.
+/// The login of a PostgreSQL tool, without secrets on its command line. Uses a temporary password
+/// file.
 public final class ToolLogin implements AutoCloseable {
 
-    /// Not the member's name: a base backup that has it would count as the synchronous standby, and
-    /// acknowledge commits into data that can't be promoted yet.
+    /// Not the member's name: a base backup with that name would count as the synchronous standby
+    /// and acknowledge commits for data that cannot be promoted yet.
     private static final String PROGRAM = "tamada";
 
     private final Path directory;
@@ -28,7 +28,7 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     public static ToolLogin to(
-            PostgresInstance site, ServerAddress address, Credentials role, String database)
+            PostgresInstance instance, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         Path directory =
                 Files.createTempDirectory(
@@ -39,9 +39,9 @@ public final class ToolLogin implements AutoCloseable {
                 ConnInfo.to(address, role, database)
                         .put("application_name", PROGRAM)
                         .without("sslpassword");
-        String text = info.text(site.version());
+        String text = info.text(instance.version());
         if (role.sslPassword() != null) {
-            // Its only way around the arguments is a service file.
+            // A service file is the only way to keep sslpassword off the command line.
             AtomicFile.write(
                     directory.resolve("service"),
                     "[tamada]\nsslpassword=" + role.sslPassword().reveal() + "\n",
@@ -52,8 +52,8 @@ public final class ToolLogin implements AutoCloseable {
         login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
         AtomicFile.write(login.passfile(), Pgpass.lines(address, role), AtomicFile.OWNER_ONLY);
         login.environment.put("PGPASSFILE", login.passfile().toString());
-        if (site.settings.krbsrvname != null) {
-            login.environment.put("PGKRBSRVNAME", site.settings.krbsrvname);
+        if (instance.settings.krbsrvname != null) {
+            login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);
         }
         return login;
     }
@@ -62,7 +62,7 @@ public final class ToolLogin implements AutoCloseable {
         return directory.resolve("pgpass");
     }
 
-    /// Where the password file is, until this is closed.
+    /// Returns the directory of the password file, which exists until this object is closed.
     public Path directory() {
         return directory;
     }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Writes a whole file or nothing of it, readable by nobody else from the first byte on.
+/// Writes a file atomically, with restricted permissions from the first byte.
 public final class AtomicFile {
 
     public static final Set<PosixFilePermission> OWNER_ONLY =
@@ -24,15 +24,15 @@ public final class AtomicFile {
 
     private AtomicFile() {}
 
-    /// Writes the file; what was there before stays until the new content is safe.
+    /// Writes the file. The old content stays until the new content is durable.
     ///
-    /// @return false when the file had this very content already and was left alone
+    /// @return false if the file already had this content and was not touched
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
             throws IOException {
         return write(file, content.getBytes(StandardCharsets.UTF_8), permissions);
     }
 
-    /// The same for what somebody else has written, in whatever encoding.
+    /// Writes raw bytes, for content in an unknown encoding.
     public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
             throws IOException {
         if (Files.isRegularFile(file) && java.util.Arrays.equals(Files.readAllBytes(file), bytes)) {
@@ -72,7 +72,8 @@ public final class AtomicFile {
         return true;
     }
 
-    /// What a file in the data directory may have: the group reads if it may enter the directory.
+    /// Returns the permissions for a file in the data directory: group-readable if the directory
+    /// is.
     public static Set<PosixFilePermission> permissionsIn(Path dataDirectory) {
         EnumSet<PosixFilePermission> permissions = EnumSet.copyOf(OWNER_ONLY);
         try {
@@ -81,17 +82,17 @@ public final class AtomicFile {
                 permissions.add(PosixFilePermission.GROUP_READ);
             }
         } catch (IOException | UnsupportedOperationException e) {
-            // Stays with the owner.
+            // Keep owner-only permissions.
         }
         return permissions;
     }
 
-    /// Makes sure that a directory's entries survive a crash of the machine.
+    /// Ensures that a directory's entries survive a host crash.
     public static void sync(Path directory) {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            // Not every file system can; the content itself is safe.
+            // Not every file system supports this. The file content is already durable.
         }
     }
 }

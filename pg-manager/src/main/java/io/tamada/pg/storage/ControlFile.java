@@ -17,12 +17,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The control file of a data directory, as `pg_controldata` reads it.
+/// Reads the control file of a data directory with `pg_controldata`.
 ///
-/// The program runs only when the file's bytes have changed since it last ran.
+/// The tool runs only if the file has changed since the last read.
 public final class ControlFile {
 
-    /// The part of the file that means something.
+    /// The significant part of the file.
     private static final int BYTES = 512;
 
     private static final Map<String, String> ENGLISH = Map.of("LANG", "C", "LC_ALL", "C");
@@ -32,7 +32,7 @@ public final class ControlFile {
     private final CommandRunner runner;
     private @Nullable Read last;
 
-    /// @param values every line of the program, `Current ` left out
+    /// @param values the output lines by label, without the prefix `Current `
     public record Read(ByteBuffer bytes, Map<String, String> values, ControlData control) {
 
         public long segmentSize() {
@@ -46,7 +46,7 @@ public final class ControlFile {
         this.runner = runner;
     }
 
-    /// Null when there is none or it makes no sense.
+    /// Returns null if the file is missing or invalid.
     public @Nullable ControlData read(Duration atMost) throws InterruptedException {
         Read read = readAll(atMost);
         return read == null ? null : read.control();
@@ -63,11 +63,11 @@ public final class ControlFile {
         }
         Command command =
                 Command.of(binaries.path("pg_controldata"), data.root().toString()).with(ENGLISH);
-        CommandResult told = runner.run(command, atMost);
-        if (!told.succeeded()) {
+        CommandResult result = runner.run(command, atMost);
+        if (!result.succeeded()) {
             return null;
         }
-        Map<String, String> values = parse(told.out());
+        Map<String, String> values = parse(result.out());
         ControlData control = control(values, atMost);
         if (control == null) {
             return null;
@@ -77,7 +77,7 @@ public final class ControlFile {
         return read;
     }
 
-    /// True when the file differs from what was last read, at the price of one small read.
+    /// Whether the file has changed since the last read. Costs one small read.
     public synchronized boolean hasChanged() {
         ByteBuffer bytes = bytes();
         Read known = last;

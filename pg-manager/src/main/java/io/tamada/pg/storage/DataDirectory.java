@@ -20,13 +20,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What is on disk: PostgreSQL's data directory.
+/// A PostgreSQL data directory.
 public final class DataDirectory {
 
     private static final String UNFINISHED = "backup_manifest.tmp";
 
-    /// What PostgreSQL and its tools leave in a data directory. A directory with anything else and
-    /// without a cluster is not replaced even on request: `data_dir` is probably wrong.
+    /// The files that PostgreSQL and its tools create in a data directory. A directory with other
+    /// files and no cluster is never replaced, even on request, because `data_dir` is probably
+    /// wrong.
     private static final Set<String> OWN_NAMES =
             Set.of(
                     "base",
@@ -48,7 +49,7 @@ public final class DataDirectory {
                     "postmaster.pid",
                     ServerSettings.DYNAMIC_COPY);
 
-    /// The most that a server puts up with.
+    /// The widest permissions that PostgreSQL accepts.
     private static final Set<PosixFilePermission> ALLOWED =
             PosixFilePermissions.fromString("rwxr-x---");
 
@@ -66,7 +67,7 @@ public final class DataDirectory {
         return root.resolve(name);
     }
 
-    /// Missing, or nothing in it.
+    /// Whether the directory is missing or empty.
     public boolean isEmpty() throws IOException {
         return entries(root).isEmpty();
     }
@@ -81,13 +82,15 @@ public final class DataDirectory {
         }
     }
 
-    /// Why a directory that is not empty holds no cluster that could be started.
+    /// Returns why a non-empty directory contains no cluster that could be started.
     public String incompleteness() {
         String reason;
         if (Files.exists(file("global/pg_control.old"))) {
-            reason = "was upgraded with pg_upgrade --link, and shares its files with the new one";
+            reason =
+                    "was upgraded with pg_upgrade --link and shares its files with the "
+                            + "new cluster";
         } else if (isUnfinishedCopy()) {
-            reason = "holds a base backup that did not finish";
+            reason = "contains an incomplete base backup";
         } else {
             reason =
                     "is not empty but has no "
@@ -114,8 +117,9 @@ public final class DataDirectory {
         return root.resolveSibling(root.getFileName() + ".copying");
     }
 
-    /// A cluster is here, and all of it. What can't be looked at, for want of rights or since the
-    /// disk fails, counts as there: a directory without data may be filled anew.
+    /// Whether the directory contains a complete cluster. Files that cannot be checked, because of
+    /// permissions or disk errors, are assumed to exist: a directory without data may be
+    /// overwritten.
     public boolean hasData() {
         return Files.isDirectory(root)
                 && !Files.notExists(file("PG_VERSION"))
@@ -123,19 +127,20 @@ public final class DataDirectory {
                 && !isUnfinishedCopy();
     }
 
-    /// `pg_basebackup` gives the manifest its name when everything is safe on the disk: a copy that
-    /// broke off before may look complete, and have lost what was written last. Once a server has
-    /// started from it, it is a cluster like others.
+    /// `pg_basebackup` renames the manifest once everything is durable. A copy that was aborted
+    /// earlier may look complete but lack its last writes. Once a server has started from it, it is
+    /// treated as a normal cluster.
     private boolean isUnfinishedCopy() {
         return Files.exists(file(UNFINISHED)) && !Files.exists(file("postmaster.opts"));
     }
 
-    /// A user's method says that its copy is complete, whatever it has brought along.
+    /// Marks the copy as complete after a custom method has succeeded, even if it copied a
+    /// temporary manifest.
     public void finished() throws IOException {
         Files.deleteIfExists(file(UNFINISHED));
     }
 
-    /// Null when the directory may be filled, else why not.
+    /// Returns null if the directory may be populated, otherwise the reason.
     public @Nullable String foreignContent() {
         if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             return null;
@@ -149,16 +154,16 @@ public final class DataDirectory {
                     .findFirst()
                     .map(name ->
                             root
-                                    + " holds files that are not PostgreSQL's, for instance "
+                                    + " contains files that do not belong to PostgreSQL, such as "
                                     + name
                                     + ": empty it or set postgresql.data_dir to another path")
                     .orElse(null);
         } catch (IOException e) {
-            return "data directory "
+            return "could not read data directory "
                     + root
-                    + " can't be read ("
+                    + " ("
                     + e.getMessage()
-                    + "): give it to the agent's user";
+                    + "): make the agent's user its owner";
         }
     }
 
@@ -199,8 +204,8 @@ public final class DataDirectory {
         return Files.exists(file("backup_label"));
     }
 
-    /// The history file of a timeline; empty for the first, null when it isn't there or can't be
-    /// understood.
+    /// Returns the history of a timeline; empty for timeline 1, null if the file is missing or
+    /// invalid.
     public @Nullable TimelineHistory history(Timeline timeline) {
         if (timeline.value() == 1) {
             return TimelineHistory.EMPTY;
@@ -235,13 +240,13 @@ public final class DataDirectory {
         return new TimelineHistory(switches);
     }
 
-    /// Deletes all replication slots of a server that is down.
+    /// Deletes all replication slots of a stopped server.
     public void dropSlots() throws IOException {
         DataRemoval.deleteContent(file("pg_replslot"));
     }
 
-    /// Takes rights from others that keep the server from starting; a method of the user's may have
-    /// made the directory with them. That the group may read is allowed.
+    /// Removes permissions that would prevent the server from starting; a custom method may have
+    /// set them. Group read access is allowed.
     public void closeToOthers() throws IOException {
         Set<PosixFilePermission> now = Files.getPosixFilePermissions(root);
         if (!ALLOWED.containsAll(now)) {

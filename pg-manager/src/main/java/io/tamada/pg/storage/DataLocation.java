@@ -11,20 +11,21 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// Identifies a data directory on a running machine, by values that no copy of it shares.
+/// Identifies a data directory on a running host by values that no copy of it shares.
 public final class DataLocation {
 
     private static final String BOOT_ID = readBootId();
 
     private DataLocation() {}
 
-    /// Differs on every machine and after every boot; empty where the kernel does not provide it.
+    /// Unique per host and boot; empty if the kernel does not provide it.
     static String bootId() {
         return BOOT_ID;
     }
 
-    /// The directory itself, and its place in the nearest parent that exists. The first survives a
-    /// new container around the volume, the second the removal of the directory.
+    /// Returns identifiers of the directory itself and of its path in the nearest existing parent.
+    /// The first survives a new container on the same volume, the second the removal of the
+    /// directory.
     public static Set<String> of(Path root) {
         Path parent = root.getParent();
         while (parent != null && !Files.exists(parent)) {

@@ -11,12 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The only code that deletes or moves a data directory. Outside the directory it touches only what
-/// the [Intent] covers: a link in the data proves nothing, since a copy may point at its source.
+/// the [Intent] covers. A symbolic link does not prove ownership, because a copy may link to its
+/// source's files.
 public final class DataRemoval {
 
     private static final System.Logger LOG = System.getLogger(DataRemoval.class.getName());
 
-    /// Failed bootstraps that are kept before no further one is started.
+    /// No new bootstrap starts once this many failed ones are kept.
     private static final int FAILED_MAX = 5;
 
     private DataRemoval() {}
@@ -30,7 +31,7 @@ public final class DataRemoval {
                     data.root(),
                     why);
         }
-        // First, so that what an interruption leaves can't be started.
+        // Delete the control file first, so that partly deleted data cannot be started.
         if (Files.deleteIfExists(data.file("global/pg_control"))) {
             AtomicFile.sync(data.file("global"));
         }
@@ -55,7 +56,7 @@ public final class DataRemoval {
         }
     }
 
-    /// Follows no link.
+    /// Does not follow symbolic links.
     private static void deleteTree(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             deleteContent(path);
@@ -66,11 +67,11 @@ public final class DataRemoval {
         Files.deleteIfExists(path);
     }
 
-    /// Why no further bootstrap may start; null while there is a name for its failure.
+    /// Returns why no further bootstrap may start; null if the limit has not been reached.
     public static @Nullable String tooManyFailures(DataDirectory data) {
         Path last = failed(data.root(), FAILED_MAX);
         return Files.exists(last)
-                ? "%d failed bootstraps are kept, up to %s: delete them to allow another attempt"
+                ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
                         .formatted(FAILED_MAX, last)
                 : null;
     }
@@ -98,7 +99,8 @@ public final class DataRemoval {
             if (target == null) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "{0} is left in place: it may belong to other data. Empty it if the next bootstrap needs it",
+                        "{0} was not moved because it may belong to another data directory."
+                                + " Empty it if the next bootstrap needs it",
                         link.getValue());
             } else {
                 Files.delete(aside.resolve(link.getKey()));

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the agent is about to do to a data directory, and which directories outside it belong to
-/// that work. It is the only authority for deleting or moving data that nobody asked to replace.
+/// A planned operation on a data directory, and the outside directories that belong to it. Without
+/// an explicit request, data is deleted or moved only if an intent covers it.
 ///
 /// @param version the major version, which names this cluster's subdirectory of a tablespace
 /// @param walDirectories directories whose whole content belongs to this data directory
 /// @param tablespaces locations in which only the subdirectory of that version does
-/// @param links where `pg_wal` and `pg_tblspc/OID` pointed in the data that is replaced
-/// @param timeline in [Kind#RECOVERY], the timeline of the restored data; else 0
+/// @param links where `pg_wal` and `pg_tblspc/OID` pointed in the replaced data
+/// @param timeline in [Kind#RECOVERY], the timeline of the restored data; otherwise 0
 public record Intent(
         Kind kind,
         String version,
@@ -25,18 +25,18 @@ public record Intent(
         int timeline) {
 
     public enum Kind {
-        /// No work is under way. Only the links are remembered, for the next attempt.
+        /// No operation is in progress. Only the links are kept, for the next attempt.
         NONE,
-        /// A replica method fills the directory.
+        /// A replica creation method is populating the directory.
         CLONE,
-        /// `initdb` or a bootstrap method fills the directory.
+        /// `initdb` or a bootstrap method is populating the directory.
         BOOTSTRAP,
         /// The bootstrap method has finished; recovery and `post_bootstrap` have not.
         RECOVERY,
-        /// `pg_rewind` changes the directory.
+        /// `pg_rewind` is changing the directory.
         REWIND;
 
-        /// Whether the content of the directory is an incomplete product of this work.
+        /// Whether the directory's content is the incomplete result of this operation.
         public boolean fills() {
             return this == CLONE || this == BOOTSTRAP;
         }
@@ -70,7 +70,7 @@ public record Intent(
         return new Intent(kind, version, wal, locations, links, timeline);
     }
 
-    /// Where `pg_wal` pointed; null when it was no link.
+    /// Returns the target of `pg_wal`; null if it was not a symbolic link.
     public @Nullable Path walLink() {
         return links.getOrDefault("pg_wal", links.get("pg_xlog"));
     }

@@ -17,10 +17,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an [Intent] on disk, so that it survives a crash of the agent or the machine.
+/// Stores an [Intent] on disk, so that it survives a crash of the agent or the host.
 ///
-/// The file is `DATA_DIR.intent`: the tools need the directory itself empty. Where the parent is
-/// not writable, it is beside the password file.
+/// The file is `DATA_DIR.intent`, because the tools require an empty data directory. If the parent
+/// directory is not writable, the file is stored next to the password file.
 public final class IntentFile {
 
     private static final System.Logger LOG = System.getLogger(IntentFile.class.getName());
@@ -41,7 +41,7 @@ public final class IntentFile {
 
     /// Returns when the record is durable.
     ///
-    /// @throws IOException when neither place can be written: the work must not start then
+    /// @throws IOException if neither location is writable; the operation must not start then
     public void write(Intent intent) throws IOException {
         Properties p = new Properties();
         p.setProperty("operation", intent.kind().name());
@@ -87,13 +87,17 @@ public final class IntentFile {
                     return read(file);
                 }
             } catch (IOException | IllegalArgumentException e) {
-                LOG.log(System.Logger.Level.WARNING, "{0} is ignored: {1}", file, e.toString());
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Ignoring intent file {0}: {1}",
+                        file,
+                        e.toString());
             }
         }
         return null;
     }
 
-    /// The recorded kind of work; [Intent.Kind#NONE] without a record.
+    /// Returns the recorded operation; [Intent.Kind#NONE] without a record.
     public Intent.Kind kind() {
         Intent intent = read();
         return intent == null ? Intent.Kind.NONE : intent.kind();
@@ -125,7 +129,7 @@ public final class IntentFile {
                 : null;
     }
 
-    /// Data on which somebody has started a server since is no longer a leftover.
+    /// Data on which a server has since been started is no longer a leftover.
     private boolean stillApplies(Intent.Kind kind, FileTime recorded, boolean sameBoot)
             throws IOException {
         Path options = data.file("postmaster.opts");
@@ -134,7 +138,7 @@ public final class IntentFile {
         return switch (kind) {
             case NONE, CLONE, BOOTSTRAP -> !started;
             case RECOVERY -> data.hasData();
-            // After a crash of the machine the files do not show what has reached the disk.
+            // After a host crash, the files do not show which writes reached the disk.
             case REWIND ->
                     !started
                             && !data.isEmpty()

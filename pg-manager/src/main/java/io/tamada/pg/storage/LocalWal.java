@@ -11,10 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
-/// Whether a standby that makes no progress still has WAL of its own to replay.
+/// Checks whether a stalled standby still has local WAL to replay.
 public final class LocalWal {
 
-    /// The startup process has a record and does not apply it yet.
+    /// The startup process has a record but is not applying it yet.
     private static final String HOLDS_BACK =
             """
             SELECT pg_is_wal_replay_paused() OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
@@ -27,23 +27,23 @@ public final class LocalWal {
     private LocalWal() {}
 
     /// @param current the segment that it replays or waits for
-    public static boolean hasMoreToReplay(PostgresInstance site, WalSegment current) {
-        return hasNextSegment(site, current) || holdsBack(site);
+    public static boolean hasMoreToReplay(PostgresInstance instance, WalSegment current) {
+        return hasNextSegment(instance, current) || holdsBack(instance);
     }
 
-    private static boolean hasNextSegment(PostgresInstance site, WalSegment current) {
+    private static boolean hasNextSegment(PostgresInstance instance, WalSegment current) {
         try {
-            return hasSegmentAt(site, current.start(), current.size())
-                    && hasSegmentAt(site, current.end(), current.size());
+            return hasSegmentAt(instance, current.start(), current.size())
+                    && hasSegmentAt(instance, current.end(), current.size());
         } catch (IOException e) {
-            // What can't be checked is not known to be missing.
+            // WAL that cannot be checked is not reported as missing.
             return true;
         }
     }
 
-    private static boolean hasSegmentAt(PostgresInstance site, Lsn start, long size)
+    private static boolean hasSegmentAt(PostgresInstance instance, Lsn start, long size)
             throws IOException {
-        for (Path file : DataDirectory.entries(site.data.walDirectory())) {
+        for (Path file : DataDirectory.entries(instance.data.walDirectory())) {
             WalSegment segment = WalSegment.parse(file.getFileName().toString(), size);
             if (segment != null && segment.start().equals(start) && isWritten(file, segment)) {
                 return true;
@@ -52,7 +52,7 @@ public final class LocalWal {
         return false;
     }
 
-    /// A recycled file already has its future name, but still the page addresses of its past.
+    /// A recycled segment already has its future name, but still its old page addresses.
     private static boolean isWritten(Path file, WalSegment segment) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             ByteBuffer header =
@@ -63,12 +63,12 @@ public final class LocalWal {
         }
     }
 
-    public static boolean holdsBack(PostgresInstance site) {
+    public static boolean holdsBack(PostgresInstance instance) {
         try {
             // PostgreSQL 9.6 does not show its startup process.
-            return site.data.version().atLeast(100_000)
-                    ? "t".equals(site.sql.one(HOLDS_BACK))
-                    : !site.files.recoverySetting("recovery_min_apply_delay").isEmpty();
+            return instance.data.version().atLeast(100_000)
+                    ? "t".equals(instance.sql.one(HOLDS_BACK))
+                    : !instance.files.recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
             // Before it is consistent, a server neither delays nor pauses.
             return !Sql.isStarting(e);

@@ -4,9 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A PostgreSQL version as `server_version_num` counts it: 90624 is 9.6.24, 150018 is 15.18.
+/// A PostgreSQL version in `server_version_num` format: 90624 is 9.6.24, 150018 is 15.18.
 ///
-/// @param number 0 when unknown
+/// @param number 0 if unknown
 public record PgVersion(int number) implements Comparable<PgVersion> {
 
     public static final PgVersion UNKNOWN = new PgVersion(0);
@@ -41,7 +41,7 @@ public record PgVersion(int number) implements Comparable<PgVersion> {
         return number > 0;
     }
 
-    /// @param version as `server_version_num` counts it
+    /// @param version in `server_version_num` format
     public boolean atLeast(int version) {
         return number >= version;
     }

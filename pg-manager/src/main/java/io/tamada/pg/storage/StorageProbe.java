@@ -16,25 +16,25 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tries now and then whether the disks under the data and the WAL still take writes.
+/// Periodically checks that the data and WAL disks accept writes.
 ///
-/// A write to a broken disk may never come back. Only this object's own thread makes one; whoever
-/// asks [#fault] is told from memory, also that a write is overdue.
+/// A write to a failed disk may never return, so only this object's thread writes. [#fault] returns
+/// the cached result, and also reports an overdue write.
 public final class StorageProbe implements AutoCloseable {
 
-    /// A primary that can't add a file of this size to its log ends in a panic.
+    /// A primary panics if it cannot create a WAL segment of this size.
     static final long WAL_FILE_BYTES = 16L << 20;
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /// What looks wrong is looked at again soon, and told when it is wrong both times.
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    /// A failed check is repeated after this delay, and reported only if it fails again.
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final Duration OVERDUE = Duration.ofSeconds(3);
     private static final int BLOCK = 8192;
     private static final long STACK_BYTES = 128 * 1024;
 
-    /// Base backups and `pg_rewind` pass over files of this name, should one ever be left.
+    /// Base backups and `pg_rewind` skip files with this name, in case one is left behind.
     private static final String NAME = "pgsql_tmp.tamada";
 
     private final TimeSource time;
@@ -45,15 +45,15 @@ public final class StorageProbe implements AutoCloseable {
     private @Nullable Thread thread;
     private boolean closed;
 
-    /// Since when a write has been on its way; null while there is none.
+    /// The start time of the write in progress; null if there is none.
     private volatile @Nullable Long busySince;
 
     private volatile @Nullable Found found;
 
     private record Found(String problem, long sinceNanos) {}
 
-    /// @param changed is called when a fault was found, or is gone
-    /// @param upkeep is called now and then: other work on disks that may hang
+    /// @param changed called when a fault appears or clears
+    /// @param upkeep called periodically, for other disk work that may hang
     public StorageProbe(
             TimeSource time,
             ServerRuntimeState memory,
@@ -67,7 +67,7 @@ public final class StorageProbe implements AutoCloseable {
         this.upkeep = upkeep;
     }
 
-    /// What is known to be wrong. The first call starts the probing.
+    /// Returns the known fault; null if there is none. The first call starts the probe.
     public @Nullable StorageFault fault() {
         start();
         long now = time.nanos();
@@ -75,11 +75,11 @@ public final class StorageProbe implements AutoCloseable {
         if (busy != null && now - busy > OVERDUE.toNanos()) {
             Duration elapsed = Duration.ofNanos(now - busy);
             return new StorageFault(
-                    "the disk under "
+                    "a write to the disk of "
                             + data.get().root()
-                            + " has not answered a write for "
+                            + " has been blocked for "
                             + elapsed.toSeconds()
-                            + " s: look at the machine's kernel log and its storage",
+                            + " s: check the kernel log and the storage",
                     false,
                     elapsed);
         }
@@ -97,11 +97,11 @@ public final class StorageProbe implements AutoCloseable {
                             .daemon()
                             .name("storage-probe")
                             .stackSize(STACK_BYTES)
-                            .start(this::probeAgainAndAgain);
+                            .start(this::probeLoop);
         }
     }
 
-    private void probeAgainAndAgain() {
+    private void probeLoop() {
         boolean suspected = false;
         try {
             while (true) {
@@ -120,14 +120,14 @@ public final class StorageProbe implements AutoCloseable {
                 }
                 upkeep.run();
                 suspected = problem != null;
-                Thread.sleep(suspected ? AGAIN : PAUSE);
+                Thread.sleep(suspected ? RETRY_DELAY : PAUSE);
             }
         } catch (InterruptedException e) {
             // Closed.
         }
     }
 
-    /// What the disks say now; null when all is well, or there is no data that they should hold.
+    /// Probes the disks. Returns null if they are healthy or there is no data.
     private @Nullable String problem() {
         DataDirectory directory = data.get();
         if (memory.filling || !directory.hasData()) {
@@ -155,34 +155,34 @@ public final class StorageProbe implements AutoCloseable {
         }
     }
 
-    /// @param room how much must be free
+    /// @param room the required free space in bytes
     private @Nullable String problemOf(Path place, long room) {
         try {
             write(place);
-            // Asked without the table of mounts, which a container or a changed root may lack.
-            // 0 is what can't be told: with no room at all the write would have failed.
+            // This call needs no mount table, which a container or chroot may lack. 0 means
+            // unknown: with no free space at all, the write would have failed.
             long usable = place.toFile().getUsableSpace();
             return usable == 0 || usable >= room
                     ? null
-                    : "the disk under "
+                    : "the disk of "
                             + place
                             + " is full: "
                             + usable / (1 << 20)
-                            + " MB are left, less than a WAL file takes; make room or enlarge it";
+                            + " MB left, less than one WAL segment; free up space or enlarge the disk";
         } catch (AccessDeniedException | NoSuchFileException e) {
-            // The directory is being replaced, or it isn't ours: others tell about that.
+            // The directory is being replaced or has another owner. Other checks report that.
             return null;
         } catch (IOException e) {
-            return "the disk under "
+            return "could not write to the disk of "
                     + place
-                    + " takes no writes ("
+                    + " ("
                     + e.getMessage()
-                    + "): make room, or mend the storage";
+                    + "): free up space or repair the storage";
         }
     }
 
-    /// Writes a block to the disk itself. The file has no name but for a moment, in which nobody
-    /// may begin to fill the directory anew.
+    /// Writes and syncs one block. The file is unlinked immediately, and the directory cannot be
+    /// repopulated while the name exists.
     private void write(Path place) throws IOException {
         Path file = place.resolve(NAME);
         FileChannel channel = memory.unlessFilling(() -> openUnnamed(file));
@@ -210,7 +210,7 @@ public final class StorageProbe implements AutoCloseable {
         }
     }
 
-    /// Ends the probing. A write that hangs is left behind, with its thread.
+    /// Stops the probe. A hung write is abandoned with its thread.
     @Override
     public synchronized void close() {
         closed = true;

@@ -13,14 +13,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Single records of the write-ahead log, as `pg_waldump` shows them.
+/// Reads individual WAL records with `pg_waldump`.
 public final class WalRecords {
 
     private static final Pattern RECORD =
             Pattern.compile(
                     "rmgr: (\\S+)\\s.*?lsn: ([0-9A-F]+/[0-9A-F]+), prev ([0-9A-F]+/[0-9A-F]+), desc: (.*)");
 
-    /// What the program says at the end of the log: the position it found no record at.
+    /// The message of `pg_waldump` at the end of the WAL, with the position at which it found no
+    /// record.
     private static final Pattern NO_RECORD_AT =
             Pattern.compile(
                     "error in WAL record at [0-9A-F]+/[0-9A-F]+: invalid record length at ([0-9A-F]+/[0-9A-F]+)");
@@ -39,9 +40,9 @@ public final class WalRecords {
         this.runner = runner;
     }
 
-    /// After a clean shutdown: the shutdown record, and the one before it when that is only a
-    /// switch of the WAL file. What can't be read counts as the checkpoint itself; null when the
-    /// checkpoint is no shutdown.
+    /// After a clean shutdown, returns the position of the shutdown record, and that of the
+    /// previous record if it is only a WAL switch. Falls back to the checkpoint position if the WAL
+    /// is unreadable. Returns null if the checkpoint is not a shutdown checkpoint.
     ControlData.@Nullable Shutdown shutdown(Timeline timeline, Lsn checkpoint, Duration atMost)
             throws InterruptedException {
         WalRecord record = parse(dump(timeline, checkpoint, 1, atMost).out());
@@ -60,8 +61,8 @@ public final class WalRecords {
         return new ControlData.Shutdown(checkpoint, isSwitch ? record.previous() : checkpoint);
     }
 
-    /// Where the record that begins at `start` ends, when it is the last one; null when that can't
-    /// be told.
+    /// Returns the end of the record at `start` if it is the last record; null if that cannot be
+    /// determined.
     public @Nullable Lsn endOfLast(Timeline timeline, Lsn start, Duration atMost)
             throws InterruptedException {
         Matcher m = NO_RECORD_AT.matcher(dump(timeline, start, 2, atMost).err());

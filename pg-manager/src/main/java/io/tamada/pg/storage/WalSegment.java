@@ -5,9 +5,9 @@ import io.tamada.ha.model.Timeline;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One file of the write-ahead log.
+/// A WAL segment.
 ///
-/// @param size of every segment of this cluster, in bytes
+/// @param size the segment size of this cluster, in bytes
 public record WalSegment(Timeline timeline, Lsn start, long size) {
 
     private static final Pattern NAME = Pattern.compile("(?!0{8})[0-7][0-9A-F]{23}");

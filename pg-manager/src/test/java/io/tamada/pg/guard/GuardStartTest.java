@@ -65,7 +65,7 @@ class GuardStartTest {
         GuardFile file = GuardFile.open(published);
         assertThatThrownBy(() -> GuardProcess.start(program, file, 1, data, "postgres"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("did not get ready");
+                .hasMessageContaining("did not become ready");
         file.close(true);
     }
 }

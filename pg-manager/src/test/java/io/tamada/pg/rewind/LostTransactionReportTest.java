@@ -73,8 +73,7 @@ class LostTransactionReportTest {
             PostgresInstance site = one.site();
             ServerAddress source = two.site().localAddress(false);
 
-            assertThat(sentence(site, source))
-                    .startsWith("1 committed transactions did not survive");
+            assertThat(sentence(site, source)).startsWith("1 committed transactions were lost");
 
             try (DirectoryStream<Path> log =
                     Files.newDirectoryStream(site.data.walDirectory(), "0*")) {
@@ -83,7 +82,7 @@ class LostTransactionReportTest {
                 }
             }
             assertThat(sentence(site, source))
-                    .startsWith("it is not known")
+                    .startsWith("it is unknown")
                     .contains("could not find");
         }
     }

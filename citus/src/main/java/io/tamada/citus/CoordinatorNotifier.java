@@ -18,15 +18,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the coordinator's primary what a group is about to do, one event after the other, so that
-/// Citus lets queries wait instead of failing them.
+/// Sends a group's events to the coordinator's primary in order, so that Citus pauses queries
+/// instead of failing them.
 ///
-/// Nothing depends on it: what isn't heard, the coordinator finds out by looking.
-final class Herald implements AutoCloseable {
+/// Delivery is best effort: the coordinator also detects changes by reading the DCS.
+final class CoordinatorNotifier implements AutoCloseable {
 
-    private static final System.Logger LOG = System.getLogger(Herald.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final System.Logger LOG = System.getLogger(CoordinatorNotifier.class.getName());
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final int ATTEMPTS_MAX = 20;
 
     private final IntFunction<DistributedConfigStore> stores;
@@ -34,62 +34,63 @@ final class Herald implements AutoCloseable {
     private final TimeSource time;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofVirtual().name("citus-herald").factory());
+                    Thread.ofVirtual().name("citus-notifier").factory());
 
-    Herald(IntFunction<DistributedConfigStore> stores, Citus.Relay relay, TimeSource time) {
+    CoordinatorNotifier(
+            IntFunction<DistributedConfigStore> stores, Citus.Relay relay, TimeSource time) {
         this.stores = stores;
         this.relay = relay;
         this.time = time;
     }
 
-    /// Returns at once.
-    void tell(GroupEvent event) {
-        tell(event, ATTEMPTS_MAX);
+    /// Returns immediately.
+    void enqueue(GroupEvent event) {
+        enqueue(event, ATTEMPTS_MAX);
     }
 
-    private void tell(GroupEvent event, int attempts) {
+    private void enqueue(GroupEvent event, int attempts) {
         try {
             thread.execute(() -> {
-                boolean heard = isHeard(event, PATIENCE);
-                // A new group may be there before its coordinator is.
-                if (!heard && attempts > 1 && event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
+                boolean delivered = deliver(event, TIMEOUT);
+                // A new group may start before its coordinator.
+                if (!delivered && attempts > 1 && event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
                     var _ =
                             thread.schedule(
-                                    () -> tell(event, attempts - 1),
-                                    AGAIN.toSeconds(),
+                                    () -> enqueue(event, attempts - 1),
+                                    RETRY_DELAY.toSeconds(),
                                     TimeUnit.SECONDS);
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The member is ending.
+            // The member is shutting down.
         }
     }
 
-    /// Returns when the coordinator is prepared, or won't be: running transactions get their
-    /// cooldown before that.
-    void tellAndWait(GroupEvent event) throws InterruptedException {
-        Duration patience = event.cooldown().plus(PATIENCE);
-        Future<?> told = thread.submit(() -> isHeard(event, patience));
+    /// Returns when the coordinator has processed the event or the timeout has expired. The timeout
+    /// includes the cooldown for running transactions.
+    void sendAndWait(GroupEvent event) throws InterruptedException {
+        Duration timeout = event.cooldown().plus(TIMEOUT);
+        Future<?> sent = thread.submit(() -> deliver(event, timeout));
         try {
-            told.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            told.cancel(true);
+            sent.cancel(true);
         }
     }
 
-    private boolean isHeard(GroupEvent event, Duration patience) {
+    private boolean deliver(GroupEvent event, Duration timeout) {
         String problem;
         try {
-            problem = send(event, Deadline.after(time, patience));
+            problem = send(event, Deadline.after(time, timeout));
         } catch (InterruptedException e) {
-            problem = "no time left";
+            problem = "timed out";
         } catch (IllegalArgumentException e) {
             problem = e.getMessage();
         }
         if (problem != null) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "Citus: the coordinator was not told {0}: {1}",
+                    "Citus: could not send {0} to the coordinator: {1}",
                     event.kind().text(),
                     problem);
         }
@@ -104,7 +105,7 @@ final class Herald implements AutoCloseable {
                     MemberStatus leader = view.leaderMember();
                     String address = leader == null ? null : leader.apiUrl();
                     yield leader == null || address == null
-                            ? "it has no leader"
+                            ? "the coordinator group has no leader"
                             : relay.send(new Peer(leader.name(), address), event.document(), by);
                 }
             };
