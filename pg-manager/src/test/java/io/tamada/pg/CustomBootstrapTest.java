@@ -9,9 +9,11 @@ import io.tamada.ha.port.TaskResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -248,5 +250,21 @@ class CustomBootstrapTest {
 
         assertThat(made.sql("SELECT current_user", made.settings().server().rewind))
                 .isEqualTo("rewinder");
+    }
+
+    @Test
+    void booleanAndEmptyOptionsArePassedAsPatroniDoes() throws IOException {
+        Path arguments = folder.resolve("arguments");
+        Path command =
+                Scripts.write(folder, "print", "printf '%s\\n' \"$@\" > '" + arguments + "'");
+        Map<String, @Nullable Object> method =
+                new HashMap<>(Map.of("command", command.toString(), "delta", true, "force", false));
+        method.put("target", null);
+        use(method);
+
+        assertThat(made.run(new PostgresTask.Initialize())).isInstanceOf(TaskResult.Failed.class);
+
+        assertThat(Files.readAllLines(arguments))
+                .contains("--delta=True", "--force=False", "--target=None");
     }
 }

@@ -13,6 +13,7 @@ import io.tamada.pg.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -126,5 +127,20 @@ class OwnedParametersTest extends ServerFixture {
 
         assertThat(standby.sql("SHOW primary_slot_name")).isEqualTo("two");
         assertThat(standby.standby().upstream()).isEqualTo(primary.upstream());
+    }
+
+    @Test
+    void aStartInEitherRoleRemovesAnOverride() {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+
+        for (TestServer server : List.of(standby, primary)) {
+            server.configure(Map.of("synchronous_mode", true));
+            set(server, "synchronous_standby_names", "other");
+            server.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+
+            assertThat(server.sql("SHOW synchronous_standby_names")).isEmpty();
+        }
     }
 }

@@ -26,10 +26,12 @@ import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.PgVersion;
 import io.tamada.pg.storage.WalRecords;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +144,12 @@ class ParsingTest {
         "'a,b:5433', 'a,b', 5433",
         "[::1]:5433, ::1, 5433",
         "::1, ::1, 5432",
+        "::1:5433, ::1, 5433",
+        ":::5433, ::, 5433",
+        "fe80::1, fe80::1, 5432",
+        "2001:db8:0:0:0:0:0:1, 2001:db8:0:0:0:0:0:1, 5432",
+        "'127.0.0.1,::1:5433', '127.0.0.1,::1', 5433",
+        "'::1,127.0.0.1:5433', '::1,127.0.0.1', 5433",
         "*:1, *, 1"
     })
     void addresses(String text, String host, String port) {
@@ -273,6 +281,28 @@ class ParsingTest {
     }
 
     @Test
+    void bareIpv6AddressesKeepTheirPort() {
+        ServerSettings settings =
+                of(Map.of("data_dir", "/d", "listen", "::1:5433", "connect_address", "::1:5434"));
+
+        assertThat(settings.listen).isEqualTo(new ServerAddress("::1", "5433"));
+        assertThat(settings.connUrl()).isEqualTo("postgres://[::1]:5434/postgres");
+    }
+
+    @Test
+    void anEmptyParametersSectionOverridesNothing() {
+        Map<String, @Nullable Object> empty = new HashMap<>(Map.of("data_dir", "/d"));
+        empty.put("parameters", null);
+        Map<String, ?> filled =
+                Map.of("data_dir", "/d", "parameters", Map.of("max_connections", 200));
+
+        assertThat(of(empty).over(ConfigDocument.of(filled)).parameters.base())
+                .containsEntry("max_connections", "200");
+        assertThat(of(filled).over(ConfigDocument.of(empty)).parameters.base())
+                .containsEntry("max_connections", "200");
+    }
+
+    @Test
     void settingsAreMergedByTheirRules() {
         ConfigDocument merged =
                 ServerSettings.merge(
@@ -339,7 +369,7 @@ class ParsingTest {
         assertThat(settings.connUrl()).isEqualTo("postgres://localhost:5432/postgres");
     }
 
-    private static ServerSettings of(Map<String, ?> section) {
+    private static ServerSettings of(Map<String, ? extends @Nullable Object> section) {
         return ServerSettings.of(
                 "s", MemberName.of("one"), ConfigDocument.of(section), ConfigDocument.EMPTY);
     }

@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -303,5 +305,22 @@ class ReplicaMethodsTest {
         assertThat(replica.sql("SELECT x FROM public.first")).isEqualTo("7");
         assertThat(replica.sql("SELECT x FROM public.second")).isEqualTo("7");
         assertThat(folder.resolve("second2")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void booleanAndEmptyOptionsArePassedAsPatroniDoes() throws IOException {
+        Path arguments = folder.resolve("arguments");
+        Path command =
+                Scripts.write(folder, "print", "printf '%s\\n' \"$@\" > '" + arguments + "'");
+        Map<String, @Nullable Object> method =
+                new HashMap<>(Map.of("command", command.toString(), "delta", true, "force", false));
+        method.put("target", null);
+        method.put("no_leader", true);
+        use(Map.of("create_replica_methods", List.of("print"), "print", method));
+
+        assertThat(cloneFrom(Upstream.none())).isInstanceOf(TaskResult.Failed.class);
+
+        assertThat(Files.readAllLines(arguments))
+                .contains("--delta=True", "--force=False", "--target=None", "--no_leader=True");
     }
 }

@@ -405,4 +405,27 @@ class ServerCareTest extends ServerFixture {
         assertThat(one.apply(new PostgresOrder.AssumeRole(MemberRole.PRIMARY)))
                 .isEqualTo(OrderResult.DONE);
     }
+
+    @Test
+    void aManagerWithLocalSettingsAloneAppliesDynamicParameters() {
+        TestServer one = server("one");
+        one.bootstrap();
+        Map<String, ?> parameters =
+                Map.of("work_mem", "7MB", "max_connections", 150, "shared_buffers", "32MB");
+
+        one.configure(Map.of("postgresql", Map.of("parameters", parameters)));
+
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("7MB");
+        assertThat(one.primary().server().pendingRestart().reasons())
+                .containsOnlyKeys("max_connections");
+
+        one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+
+        assertThat(one.sql("SHOW max_connections")).isEqualTo("150");
+        assertThat(one.sql("SHOW shared_buffers")).as("the local value").isEqualTo("16MB");
+
+        one.configure(Map.of());
+
+        assertThat(one.sql("SHOW work_mem")).isEqualTo("4MB");
+    }
 }

@@ -114,7 +114,7 @@ class WrongSurroundingsTest {
         Map<String, Object> wrong = new HashMap<>(right);
         wrong.put("shared_preload_libraries", "auto_explain, no_such_library");
         change("parameters", wrong);
-        keepsRunning("no library no_such_library", "install it");
+        keepsRunning("library no_such_library not found", "install it");
         change("parameters", right);
         one.succeed(RESTART);
 

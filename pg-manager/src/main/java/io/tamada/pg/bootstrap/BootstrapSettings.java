@@ -2,7 +2,6 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.config.SettingsTree;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,19 +60,13 @@ public record BootstrapSettings(
         if (command == null) {
             return null;
         }
-        Map<String, String> arguments = new LinkedHashMap<>();
-        section.entries()
-                .forEach((key, value) -> {
-                    if (!RESERVED.contains(key) && value != null) {
-                        arguments.put(key, value.toString());
-                    }
-                });
+
         return new Custom(
                 method,
                 command,
                 section.flag("no_params", false),
                 section.flag("keep_existing_recovery_conf", false),
                 section.texts("recovery_conf"),
-                arguments);
+                section.methodOptions(RESERVED));
     }
 }

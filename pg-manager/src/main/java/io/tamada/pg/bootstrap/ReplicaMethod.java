@@ -2,7 +2,7 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.config.SettingsTree;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// A replica creation method.
@@ -37,17 +37,11 @@ public sealed interface ReplicaMethod {
             return new BaseBackupMethod(postgresql.options(BASEBACKUP));
         }
         SettingsTree section = postgresql.section(name);
-        Map<String, String> options = new LinkedHashMap<>();
-        section.entries()
-                .forEach((key, value) -> {
-                    if (!key.equals("command") && value != null) {
-                        options.put(key, value.toString());
-                    }
-                });
+
         return new CustomMethod(
                 name,
                 section.text("command", name),
-                options,
+                section.methodOptions(List.of("command")),
                 section.flag("no_leader", false) || section.flag("no_master", false),
                 section.flag("no_params", false),
                 section.flag("keep_data", false));

@@ -73,7 +73,10 @@ public final class Configuration {
                 parameters = parameters.withoutHotStandby();
             }
             instance.files.writeRecoveryMarks(recovery, standby, version);
-            removeSyncOverride(instance);
+            if (recovery == null) {
+                // writeAll removes it only for a server in recovery.
+                removeSyncOverride(instance);
+            }
             writeAll(instance, role, parameters, recovery);
             recordStart(parameters);
             return parameters;

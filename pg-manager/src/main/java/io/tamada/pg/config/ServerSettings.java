@@ -184,7 +184,8 @@ public final class ServerSettings {
     public ServerSettings over(ConfigDocument dynamic) {
         ConfigDocument fallback =
                 ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
-        return of(scope, name, merge(fallback.patched(dynamic), given), givenBootstrap);
+        ConfigDocument shared = fallback.patched(ConfigDocument.of(entries(dynamic)));
+        return of(scope, name, merge(shared, given), givenBootstrap);
     }
 
     /// Whether passwords must be stored as SCRAM for `pg_hba` to accept them. Before version 14,
@@ -212,7 +213,7 @@ public final class ServerSettings {
     public static ConfigDocument merge(ConfigDocument dynamic, ConfigDocument local) {
         Map<String, @Nullable Object> shared = new LinkedHashMap<>(dynamic.root());
         shared.keySet().removeAll(LOCAL_ONLY);
-        Map<String, @Nullable Object> own = new LinkedHashMap<>(local.root());
+        Map<String, @Nullable Object> own = entries(local);
         if (own.get("parameters") instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
             Set<String> controlled = ControlledParameter.names();
@@ -227,6 +228,14 @@ public final class ServerSettings {
         // entirely.
         own.keySet().stream().filter(key -> !key.equals("parameters")).forEach(shared::remove);
         return ConfigDocument.of(shared).patched(ConfigDocument.of(own));
+    }
+
+    /// Copies a section without an empty `parameters` key, which as a patch would delete all
+    /// parameters.
+    private static Map<String, @Nullable Object> entries(ConfigDocument section) {
+        Map<String, @Nullable Object> entries = new LinkedHashMap<>(section.root());
+        entries.remove("parameters", null);
+        return entries;
     }
 
     public MemberName name() {

@@ -107,6 +107,23 @@ public final class SettingsTree {
         return result;
     }
 
+    /// Returns the entries of a custom method's section as values of `--name=value` options.
+    /// Booleans and null are spelled as Patroni passes them: `True`, `False` and `None`.
+    public Map<String, String> methodOptions(List<String> except) {
+        Map<String, String> result = new LinkedHashMap<>();
+        entries().forEach((name, value) -> result.put(name, asPython(value)));
+        result.keySet().removeAll(except);
+        return result;
+    }
+
+    private static String asPython(@Nullable Object value) {
+        return switch (value) {
+            case null -> "None";
+            case Boolean flag -> flag ? "True" : "False";
+            default -> value.toString();
+        };
+    }
+
     static String asPostgres(Object value) {
         return value instanceof Boolean flag ? (flag ? "on" : "off") : value.toString();
     }

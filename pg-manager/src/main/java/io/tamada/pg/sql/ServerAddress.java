@@ -1,5 +1,7 @@
 package io.tamada.pg.sql;
 
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,9 +21,9 @@ public record ServerAddress(String host, String port) {
     /// last colon, so `::1:5432` is port 5432 of `::1`, unless what precedes that colon is not an
     /// address.
     public static ServerAddress parse(String place, String text) {
-        int bracket = text.lastIndexOf(']');
+
         int colon = text.lastIndexOf(':');
-        boolean hasPort = colon > bracket && (bracket >= 0 || text.indexOf(':') == colon);
+        boolean hasPort = hasPort(text.substring(text.lastIndexOf(',') + 1).strip());
         String host = hasPort ? text.substring(0, colon) : text;
         String port = hasPort ? text.substring(colon + 1) : Integer.toString(DEFAULT_PORT);
         if (host.isBlank() || !isPort(port)) {
@@ -29,6 +31,24 @@ public record ServerAddress(String host, String port) {
                     place + ": '" + text + "' is not of the form HOST:PORT");
         }
         return new ServerAddress(host.replace("[", "").replace("]", ""), port);
+    }
+
+    private static boolean hasPort(String address) {
+        int colon = address.lastIndexOf(':');
+        if (address.startsWith("[")) {
+            return colon > address.lastIndexOf(']');
+        }
+        return colon >= 0 && (colon == address.indexOf(':') || isIpv6(address.substring(0, colon)));
+    }
+
+    private static boolean isIpv6(String text) {
+        try {
+            // The interface after a % need not exist on this host.
+            InetAddress _ = Inet6Address.ofLiteral(text.replaceFirst("%.+", ""));
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 
     private static boolean isPort(String text) {
