@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-consul</artifactId>
 
-  <name>Tamada store: Consul</name>
-  <description>The store on Consul, by consul-client, in Patroni's layout</description>
+  <name>Tamada DCS: Consul</name>
+  <description>Consul DCS backend, built on consul-client and using Patroni's key layout</description>
 
   <properties>
     <module.name>io.tamada.dcs.consul</module.name>

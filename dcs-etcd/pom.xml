@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-etcd</artifactId>
 
-  <name>Tamada store: etcd</name>
-  <description>The store on etcd, by jetcd's gRPC interface, in Patroni's layout</description>
+  <name>Tamada DCS: etcd</name>
+  <description>etcd DCS backends for the v3 gRPC API and the v2 HTTP API, using Patroni's key layout</description>
 
   <properties>
     <module.name>io.tamada.dcs.etcd</module.name>

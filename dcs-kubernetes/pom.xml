@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-kubernetes</artifactId>
 
-  <name>Tamada store: Kubernetes</name>
-  <description>The store in annotations of Kubernetes objects, by the official client, in Patroni's layout</description>
+  <name>Tamada DCS: Kubernetes</name>
+  <description>Kubernetes DCS backend, built on the official client and using Patroni's annotation layout</description>
 
   <properties>
     <module.name>io.tamada.dcs.kubernetes</module.name>

@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-raft</artifactId>
 
-  <name>Tamada store: embedded Raft</name>
-  <description>The store embedded in the agents themselves, by SOFAJRaft: no external service needed</description>
+  <name>Tamada DCS: embedded Raft</name>
+  <description>DCS embedded in the agents, built on SOFAJRaft; needs no external service</description>
 
   <properties>
     <module.name>io.tamada.dcs.raft</module.name>

@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-support</artifactId>
 
-  <name>Tamada store support</name>
-  <description>Patroni's key layout and JSON, and the store SPI written once over a small key-value interface</description>
+  <name>Tamada DCS support</name>
+  <description>Code shared by the DCS backends: Patroni's key layout and JSON formats, the DCS interface on top of key-value operations, and HTTP and TLS clients</description>
 
   <properties>
     <module.name>io.tamada.dcs</module.name>

@@ -11,8 +11,8 @@
 
   <artifactId>tamada-dcs-zookeeper</artifactId>
 
-  <name>Tamada store: ZooKeeper</name>
-  <description>The store on ZooKeeper, by Apache Curator, in Patroni's layout</description>
+  <name>Tamada DCS: ZooKeeper</name>
+  <description>ZooKeeper DCS backend, built on Apache Curator and using Patroni's key layout</description>
 
   <properties>
     <module.name>io.tamada.dcs.zookeeper</module.name>

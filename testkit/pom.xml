@@ -12,7 +12,7 @@
   <artifactId>tamada-testkit</artifactId>
 
   <name>Tamada test kit</name>
-  <description>The contracts that every store and PostgreSQL implementation passes, with fakes, manual time and fixtures</description>
+  <description>Contract tests for DCS backends, with an in-memory DCS, a simulated PostgreSQL, a manual clock and server fixtures</description>
 
   <properties>
     <module.name>io.tamada.testkit</module.name>

@@ -1,5 +1,5 @@
-/// What stores have in common: Patroni's key layout and JSON, and the store contract written once
-/// over key-value operations.
+/// Code shared by the DCS backends: Patroni's key layout and JSON formats, and an implementation of
+/// the DCS interface on top of key-value operations.
 module io.tamada.dcs {
     requires static org.jspecify;
     requires transitive io.tamada.ha;

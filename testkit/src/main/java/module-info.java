@@ -1,5 +1,5 @@
-/// The contracts that stores pass, an in-memory store, a simulated PostgreSQL, time that tests
-/// move.
+/// Test support: contract tests for DCS backends, an in-memory DCS, a simulated PostgreSQL and a
+/// manual clock.
 module io.tamada.testkit {
     requires static org.jspecify;
     requires transitive io.tamada.dcs;

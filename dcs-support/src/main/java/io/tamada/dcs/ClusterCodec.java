@@ -14,16 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Typed entries to the texts that Patroni's keys hold, and back.
+/// Converts between typed entries and the values of Patroni's DCS keys.
 ///
-/// Writing is exact: key order, no spaces, non-ASCII escaped. Reading is lenient: old forms are
-/// understood, and what can't be understood becomes a sentence in [ClusterView#problems()] and the
-/// safe default. Reading never throws.
+/// Encoding is exact: Patroni's key order, no spaces, non-ASCII characters escaped. Decoding is
+/// lenient and never throws. It accepts legacy formats, replaces an invalid value with a safe
+/// default, and reports it in [ClusterView#problems()].
 public final class ClusterCodec {
 
     private ClusterCodec() {}
 
-    /// The text that an entry's key is to hold.
+    /// Returns the value to store in the entry's key.
     public static String encode(DcsEntry entry) {
         return switch (entry) {
             case DcsEntry.Initialize(var id) -> id == null ? "" : id.value();
@@ -66,13 +66,12 @@ public final class ClusterCodec {
         return out;
     }
 
-    /// What the keys of a cluster say, by their relative names. Keys that aren't known are passed
-    /// over.
+    /// Decodes a cluster's keys, given by their relative names. Unknown keys are ignored.
     public static ClusterView decode(Collection<KeyValueStore.Entry> entries) {
         return new ClusterDecoder().decode(entries);
     }
 
-    /// A member's name; null for a text that can't be one.
+    /// Parses a member name. Returns null if the text is not a valid name.
     static @Nullable MemberName name(@Nullable String text) {
         return text == null || text.isBlank() || text.strip().equals(MemberName.RESERVED)
                 ? null

@@ -21,30 +21,30 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a cluster, read again and again: what has not changed since the last time is not
-/// decoded again.
+/// Decodes a cluster's keys repeatedly, and reuses the result for keys that are unchanged since the
+/// last call.
 ///
-/// May be called from several threads, and for several connections to the same cluster.
+/// Thread-safe. Several connections to the same cluster can share one instance.
 public final class ClusterDecoder {
 
-    /// What an entry means.
+    /// A decoded entry.
     ///
-    /// @param meaning puts it into a view
-    /// @param problems what could not be understood in it
+    /// @param meaning adds the entry to a view
+    /// @param problems the errors found in the entry
     private record Decoded(
             KeyValueStore.Entry entry,
             Consumer<ClusterView.Builder> meaning,
             List<String> problems) {}
 
-    /// Of the last read, by relative key; replaced as a whole.
+    /// The entries of the last read, by relative key. The map is replaced as a whole.
     private volatile Map<String, Decoded> last = Map.of();
 
-    /// A decoder that has not seen anything yet.
+    /// Creates a decoder with an empty cache.
     public ClusterDecoder() {
-        // Nothing to be prepared.
+        // No initialization is needed.
     }
 
-    /// What the keys say, by their relative names. Keys that aren't known are passed over.
+    /// Decodes a cluster's keys, given by their relative names. Unknown keys are ignored.
     public ClusterView decode(Collection<KeyValueStore.Entry> entries) {
         Map<String, Decoded> before = last;
         Map<String, Decoded> now = new TreeMap<>();
@@ -149,7 +149,7 @@ public final class ClusterDecoder {
     private static LeaderKey leader(KeyValueStore.Entry entry, List<String> problems) {
         MemberName name = ClusterCodec.name(entry.value());
         if (name == null) {
-            problems.add("leader: not a member's name");
+            problems.add("leader: not a valid member name");
             return LeaderKey.free();
         }
         return new LeaderKey.HeldBy(

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `failover`: what an operator asked for.
+/// Codec for the `failover` key, which holds a requested switchover or failover.
 final class FailoverCodec {
 
-    /// `old:new`, from times before JSON; each side may be empty.
+    /// The legacy format `old:new`. Either side may be empty.
     private static final Pattern LEGACY =
             Pattern.compile("[^:{}\\[\\]\",\\s]*(:[^:{}\\[\\]\",\\s]*)?");
 
@@ -77,21 +77,22 @@ final class FailoverCodec {
                         : new Schedule(at, Timestamps.parse(at).orElse(null));
         if (schedule != null && schedule.instant() == null) {
             in.problem(
-                    "scheduled_at is not a moment"
+                    "scheduled_at is not a valid timestamp"
                             + (Timestamps.lacksZone(schedule.text())
-                                    ? ": it lacks a time zone"
+                                    ? ": the time zone is missing"
                                     : ""));
         }
         if (leader == null && schedule != null) {
-            // To run it at once would be a surprise that can't be undone.
+            // Running it immediately would be unexpected and cannot be undone.
             in.problem(
-                    "scheduled_at is only understood for a switchover, which names the leader: ignored");
+                    "scheduled_at is valid only for a switchover, which must name the leader; ignoring the request");
             return null;
         }
         Long gap = in.number("max_gap");
         if (in.raw("max_gap") != null && (gap == null || gap < 1 || leader == null)) {
-            // Without the bound clients might wait longer than they can bear.
-            in.problem("max_gap is only understood for a switchover, as whole seconds: ignored");
+            // Without the limit, the outage could be longer than clients tolerate.
+            in.problem(
+                    "max_gap is valid only for a switchover and must be a positive whole number of seconds; ignoring the request");
             return null;
         }
         return leader != null && gap != null

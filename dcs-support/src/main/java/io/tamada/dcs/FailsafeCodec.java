@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `/failsafe`: members with the addresses of their REST APIs.
+/// Codec for the `failsafe` key, which maps members to their REST API URLs.
 final class FailsafeCodec {
 
-    /// No member can have this name. Its value is the seconds of a promise; whoever doesn't know it
-    /// takes it for a member that never answers.
+    /// A reserved name that no member can have. Its value is the duration of a failsafe promise in
+    /// seconds. A version that does not know it treats it as a member that never responds.
     static final String MAJORITY = "/majority";
 
     private static final long SECONDS_MAX = 1_000_000_000;
@@ -43,7 +43,7 @@ final class FailsafeCodec {
                     problems.add(
                             "failsafe: '"
                                     + entry.getKey()
-                                    + "' is not a member with the address of its REST API");
+                                    + "' is not a member name with a REST API URL");
                 }
             }
         } catch (JsonException e) {
@@ -52,7 +52,7 @@ final class FailsafeCodec {
         return new FailsafeList(members, promise);
     }
 
-    /// A value that can't be read binds longest: votes are needed all the same.
+    /// An invalid value is read as the longest duration, so that votes are still required.
     private static Duration promise(@Nullable Object value) {
         return value instanceof String text && text.matches("[1-9]\\d{0,8}")
                 ? Duration.ofSeconds(Long.parseLong(text))

@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the fields of one JSON object. What isn't as it should be becomes a sentence and counts as
-/// absent.
+/// Reads the fields of one JSON object. An invalid field is reported and treated as absent.
 final class Fields {
 
     private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,18}");
@@ -19,7 +18,7 @@ final class Fields {
     private final Map<?, ?> fields;
     private final List<String> problems;
 
-    /// @param key what problems are reported under
+    /// @param key the DCS key under which problems are reported
     Fields(String key, Map<?, ?> fields, List<String> problems) {
         this.key = key;
         this.problems = problems;
@@ -38,7 +37,7 @@ final class Fields {
         return fields.get(name);
     }
 
-    /// A text; numbers and booleans are taken by their text.
+    /// Returns a string field. A number is converted to a string.
     @Nullable String text(String name) {
         return switch (fields.get(name)) {
             case null -> null;
@@ -51,13 +50,13 @@ final class Fields {
         };
     }
 
-    /// A text that says something.
+    /// Returns a stripped string field, or null if it is blank.
     @Nullable String word(String name) {
         String text = text(name);
         return text == null || text.isBlank() ? null : text.strip();
     }
 
-    /// A whole number, also as text.
+    /// Returns an integer field, which may be given as a string.
     @Nullable Long number(String name) {
         Object value = fields.get(name);
         Long number = whole(value);
@@ -76,7 +75,7 @@ final class Fields {
         return number == null ? null : Lsn.of(number);
     }
 
-    /// True for a value that Python takes for true.
+    /// Returns true if Python would evaluate the value as true.
     boolean flag(String name) {
         return switch (fields.get(name)) {
             case null -> false;
@@ -89,7 +88,7 @@ final class Fields {
         };
     }
 
-    /// An object, also as text.
+    /// Returns an object field, which may be given as a JSON string.
     @Nullable Map<?, ?> object(String name) {
         Object value = unwrapped(name);
         if (value == null || value instanceof Map<?, ?>) {
@@ -99,7 +98,7 @@ final class Fields {
         return null;
     }
 
-    /// A list, also as text.
+    /// Returns a list field, which may be given as a JSON string.
     @Nullable List<?> list(String name) {
         Object value = unwrapped(name);
         if (value == null || value instanceof List<?>) {
@@ -109,7 +108,7 @@ final class Fields {
         return null;
     }
 
-    /// A value that some stores can hold only as text.
+    /// Parses a nested value that some DCS types can store only as a string.
     private @Nullable Object unwrapped(String name) {
         Object value = fields.get(name);
         if (!(value instanceof String text)) {
@@ -122,7 +121,7 @@ final class Fields {
         }
     }
 
-    /// What has a name that isn't known.
+    /// Returns the fields whose names are not in `known`.
     Map<String, @Nullable Object> except(Set<String> known) {
         Map<String, @Nullable Object> rest = new LinkedHashMap<>();
         fields.forEach((name, value) -> {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `history`: a line for every change of timeline.
+/// Codec for the `history` key, which has one line per timeline switch.
 final class HistoryCodec {
 
     private HistoryCodec() {}
@@ -31,7 +31,7 @@ final class HistoryCodec {
         return lines;
     }
 
-    /// Null for a text that is no history at all.
+    /// Returns null if the text is not a valid history.
     static @Nullable TimelineHistory decode(String text, List<String> problems) {
         try {
             Object tree = Json.parse(text);

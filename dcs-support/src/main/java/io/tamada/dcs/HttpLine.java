@@ -20,17 +20,19 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Requests to stores that speak HTTP. Each is made once, and waited for no longer than its
-/// deadline, the whole answer included.
+/// An HTTP/1.1 client with deadlines, shared by the HTTP-based DCS backends, the REST peer client
+/// and the cluster client.
 ///
-/// Where an answer fails to come, all connections that stand are left for new ones: they may carry
-/// nothing any more.
+/// It does not retry requests, follow redirects or use a proxy. The deadline covers the whole
+/// response, including its body. When [#send] times out after at least one second, later requests
+/// use new connections, because the existing ones may be dead. [#listen] and [#start] never replace
+/// connections.
 public final class HttpLine implements AutoCloseable {
 
-    /// What is said of a request that nobody answered in time.
-    public static final String TOO_LATE = "no answer in time";
+    /// The problem reported for a request that timed out.
+    public static final String TOO_LATE = "request timed out";
 
-    /// Who waited less has not seen that a connection is of no use.
+    /// A shorter timeout is no evidence that a connection is dead.
     private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -38,7 +40,7 @@ public final class HttpLine implements AutoCloseable {
     private HttpClient client;
     private boolean closed;
 
-    /// What came of a request.
+    /// The result of a request.
     public sealed interface Reply {
 
         record Answered(HttpResponse<String> response) implements Reply {
@@ -53,14 +55,16 @@ public final class HttpLine implements AutoCloseable {
             }
         }
 
-        /// Nobody answered, or not in time.
+        /// No response arrived before the deadline, or the connection failed.
         ///
-        /// @param sent false when it is certain that no server has seen the request
+        /// @param sent false if it is certain that no server received the request
         record Silent(String problem, boolean sent) implements Reply {}
     }
 
-    /// @param tls null for what the Java runtime trusts
-    /// @param connecting how long a server may take to accept a connection
+    /// Creates a client.
+    ///
+    /// @param tls the TLS context; null to use the Java runtime's trust store
+    /// @param connecting the connection timeout
     public HttpLine(@Nullable SSLContext tls, Duration connecting) {
         this.builder =
                 HttpClient.newBuilder()
@@ -75,20 +79,20 @@ public final class HttpLine implements AutoCloseable {
         this.client = builder.build();
     }
 
-    /// Makes a request.
+    /// Sends a request and waits for the response until the deadline.
     public Reply send(HttpRequest.Builder request, Deadline by) throws InterruptedException {
         HttpClient used = client();
-        Duration patience = by.remaining();
+        Duration timeout = by.remaining();
         Reply reply = answered(used, request, by);
         if (reply instanceof Reply.Silent(String problem, _)
                 && problem.equals(TOO_LATE)
-                && patience.compareTo(DROPPED_AFTER) >= 0) {
+                && timeout.compareTo(DROPPED_AFTER) >= 0) {
             leave(used);
         }
         return reply;
     }
 
-    /// Makes a request that is answered when there is something to tell: no answer means nothing.
+    /// Sends a long-poll request. A timeout is expected and does not replace the connections.
     public Reply listen(HttpRequest.Builder request, Deadline by) throws InterruptedException {
         return answered(client(), request, by);
     }
@@ -110,7 +114,7 @@ public final class HttpLine implements AutoCloseable {
         return client;
     }
 
-    /// What is under way on its connections may go on.
+    /// Replaces the client. Requests in progress on the old one may complete.
     private synchronized void leave(HttpClient used) {
         if (client.equals(used) && !closed) {
             client = builder.build();
@@ -122,7 +126,7 @@ public final class HttpLine implements AutoCloseable {
             throws InterruptedException {
         Duration left = by.remaining();
         if (!left.isPositive()) {
-            return new Reply.Silent("no time was left", false);
+            return new Reply.Silent("deadline expired before the request was sent", false);
         }
         CompletableFuture<HttpResponse<String>> response =
                 start(client, request.timeout(left).build(), Json.LENGTH_MAX);
@@ -140,12 +144,13 @@ public final class HttpLine implements AutoCloseable {
     private static Reply.Silent silent(@Nullable Throwable cause) {
         return switch (cause) {
             case ConnectException _, HttpConnectTimeoutException _ ->
-                    new Reply.Silent("can't be connected to", false);
+                    new Reply.Silent("connection failed", false);
             case HttpTimeoutException _ -> new Reply.Silent(TOO_LATE, true);
-            case null -> new Reply.Silent("no answer", true);
+            case null -> new Reply.Silent("no response", true);
             default ->
                     new Reply.Silent(
-                            TlsFailures.describe(cause).orElse("no answer: " + cause.getMessage()),
+                            TlsFailures.describe(cause)
+                                    .orElse("no response: " + cause.getMessage()),
                             true);
         };
     }

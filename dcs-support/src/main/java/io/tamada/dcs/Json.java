@@ -15,35 +15,35 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// JSON text to plain trees and back.
+/// Converts between JSON text and plain trees.
 ///
-/// A tree is made of [Map] (in the order of the text), [List], [String], [Long], [BigInteger],
-/// [Double], [Boolean] and null. Whole numbers stay whole: `1` never becomes `1.0`.
+/// A tree consists of [Map] (in document order), [List], [String], [Long], [BigInteger], [Double],
+/// [Boolean] and null. Integers stay integers: `1` never becomes `1.0`.
 public final class Json {
 
-    /// The longest text that is read, in characters.
+    /// The maximum length of a document, in characters.
     public static final int LENGTH_MAX = 16 << 20;
 
-    /// How deep a text may be nested.
+    /// The maximum nesting depth of a document.
     public static final int DEPTH_MAX = 128;
 
-    /// A whole number with more digits is not read: its conversion would take too long.
+    /// Integers with more digits are rejected, because converting them takes too long.
     private static final int DIGITS_MAX = 1000;
 
     private Json() {}
 
-    /// Reads a text that holds one JSON value and nothing else. Of a name given twice the last
-    /// value counts.
+    /// Parses a text that contains exactly one JSON value. If a name occurs twice, the last value
+    /// is used.
     ///
-    /// @throws JsonException for anything that the standard doesn't allow, with the place
+    /// @throws JsonException if the text is not strictly valid JSON; the message gives the position
     public static @Nullable Object parse(String text) {
         if (text.length() > LENGTH_MAX) {
             throw new JsonException(
                     "JSON: "
                             + text.length()
-                            + " characters are more than the "
+                            + " characters exceed the limit of "
                             + LENGTH_MAX
-                            + " allowed");
+                            + " characters");
         }
         JsonReader reader = new JsonReader(new StringReader(text));
         reader.setStrictness(Strictness.STRICT);
@@ -55,17 +55,17 @@ public final class Json {
             }
             return value;
         } catch (EOFException e) {
-            throw new JsonException("JSON: the text ends too early, at " + reader.getPath(), e);
+            throw new JsonException("JSON: unexpected end of input at " + reader.getPath(), e);
         } catch (MalformedJsonException e) {
             throw new JsonException("JSON: " + firstLine(e), e);
         } catch (IOException | JsonParseException | IllegalStateException e) {
-            throw new JsonException("JSON: not valid at " + reader.getPath(), e);
+            throw new JsonException("JSON: invalid syntax at " + reader.getPath(), e);
         }
     }
 
-    /// Reads a text that holds one JSON object.
+    /// Parses a text that contains one JSON object.
     ///
-    /// @throws JsonException as [#parse], and for any other kind of value
+    /// @throws JsonException as [#parse] does, and if the value is not an object
     public static Map<String, @Nullable Object> parseObject(String text) {
         Object value = parse(text);
         if (value instanceof Map<?, ?> map) {
@@ -76,7 +76,7 @@ public final class Json {
         throw new JsonException("JSON: an object was expected, not " + kind(value));
     }
 
-    /// What a value is called: for messages.
+    /// Returns the name of a value's JSON type, for messages.
     public static String kind(@Nullable Object value) {
         return switch (value) {
             case null -> "null";
@@ -89,17 +89,18 @@ public final class Json {
         };
     }
 
-    /// Prints without any space and with non-ASCII characters escaped, as Patroni writes to stores.
+    /// Serializes a tree without spaces and with non-ASCII characters escaped, as Patroni writes to
+    /// the DCS.
     ///
-    /// @throws IllegalArgumentException for a value that no tree is made of
+    /// @throws IllegalArgumentException if the tree contains an unsupported type
     public static String compact(@Nullable Object tree) {
         return new JsonPrinter(",", ":").print(tree);
     }
 
-    /// Prints with a space after `,` and `:` and with non-ASCII characters escaped, as Patroni's
-    /// REST API answers.
+    /// Serializes a tree with a space after `,` and `:` and with non-ASCII characters escaped, as
+    /// Patroni's REST API does.
     ///
-    /// @throws IllegalArgumentException for a value that no tree is made of
+    /// @throws IllegalArgumentException if the tree contains an unsupported type
     public static String spaced(@Nullable Object tree) {
         return new JsonPrinter(", ", ": ").print(tree);
     }

@@ -1,7 +1,7 @@
 package io.tamada.dcs;
 
-/// A text is not the JSON that was expected. The message says where and what, and never quotes the
-/// text.
+/// Thrown when a text is not the expected JSON. The message gives the error and its position, and
+/// never quotes the text.
 public final class JsonException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1L;

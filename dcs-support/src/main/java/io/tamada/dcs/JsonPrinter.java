@@ -5,7 +5,7 @@ import java.math.BigInteger;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Prints a tree with given separators, in ASCII only.
+/// Serializes a tree as ASCII with the given separators.
 final class JsonPrinter {
 
     private final String comma;
@@ -38,7 +38,7 @@ final class JsonPrinter {
             case Float number -> real(number.doubleValue());
             default ->
                     throw new IllegalArgumentException(
-                            "JSON: a " + value.getClass().getName() + " can't be printed");
+                            "JSON: a " + value.getClass().getName() + " cannot be serialized");
         }
     }
 
@@ -66,11 +66,11 @@ final class JsonPrinter {
         out.append(']');
     }
 
-    /// The shortest text that reads back as the same number, in Python's form: `1.0`, `0.25`,
+    /// Writes the shortest text that parses to the same number, in Python's format: `1.0`, `0.25`,
     /// `1e+16`.
     private void real(double number) {
         if (!Double.isFinite(number)) {
-            throw new IllegalArgumentException("JSON: " + number + " can't be printed");
+            throw new IllegalArgumentException("JSON: " + number + " cannot be serialized");
         }
         double size = Math.abs(number);
         if (size == 0 || (size >= 1e-4 && size < 1e16)) {

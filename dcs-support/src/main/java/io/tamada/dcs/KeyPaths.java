@@ -8,16 +8,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Where a cluster's keys lie, and what each is called. Patroni's layout.
+/// The paths and names of a cluster's DCS keys, in Patroni's layout.
 ///
 /// A key is written relative to the cluster's base path, without a leading slash: `leader`,
 /// `members/a`.
 public final class KeyPaths {
 
-    /// Under which the members publish themselves.
+    /// The prefix of the member keys.
     public static final String MEMBERS = "members/";
 
-    /// The position key of members older than 2.1.0: read when `status` is missing.
+    /// The leader position key of Patroni before 2.1.0. It is read when `status` is missing.
     public static final String LEGACY_OPTIME = "optime/leader";
 
     private final String base;
@@ -26,13 +26,13 @@ public final class KeyPaths {
         this.base = base;
     }
 
-    /// The paths of one cluster.
+    /// Returns the paths of one cluster.
     ///
-    /// @param namespace for instance `/service`; slashes around and doubled ones don't matter
-    /// @param scope the cluster's name
+    /// @param namespace for example `/service`; leading, trailing and repeated slashes are ignored
+    /// @param scope the cluster name
     /// @param group the Citus group; null without Citus
-    /// @throws IllegalArgumentException when the scope is blank, but for slashes: its keys would be
-    ///   those of all clusters
+    /// @throws IllegalArgumentException if the scope is blank or only slashes, because its prefix
+    ///   would cover the keys of all clusters
     public static KeyPaths of(String namespace, String scope, @Nullable Integer group) {
         if (scope.replace('/', ' ').isBlank()) {
             throw new IllegalArgumentException("scope: must not be blank");
@@ -49,7 +49,7 @@ public final class KeyPaths {
         return base;
     }
 
-    /// What all keys of the cluster begin with: `/service/demo/`.
+    /// The prefix of all keys of the cluster: `/service/demo/`.
     public String prefix() {
         return base + "/";
     }
@@ -59,7 +59,7 @@ public final class KeyPaths {
         return prefix() + key;
     }
 
-    /// The relative key of an absolute path; null when it doesn't lie below the base.
+    /// The relative key of an absolute path; null if the path is not below the base path.
     public @Nullable String relative(String path) {
         return path.length() > prefix().length() && path.startsWith(prefix())
                 ? path.substring(prefix().length())
@@ -68,8 +68,8 @@ public final class KeyPaths {
 
     /// The relative key of an entry.
     ///
-    /// @throws IllegalArgumentException for a member whose name has a slash: it would be no direct
-    ///   child
+    /// @throws IllegalArgumentException if a member name contains a slash, because its key would
+    ///   not be a direct child of `members/`
     public static String key(DcsKey key) {
         return switch (key) {
             case DcsKey.Single single -> single.name().toLowerCase(Locale.ROOT);
@@ -77,7 +77,7 @@ public final class KeyPaths {
         };
     }
 
-    /// Which entry a relative key is; null for one that isn't ours to understand.
+    /// Identifies a relative key. Returns null for an unknown key.
     public static @Nullable DcsKey parse(String key) {
         if (key.startsWith(MEMBERS)) {
             String name = key.substring(MEMBERS.length());
@@ -93,7 +93,7 @@ public final class KeyPaths {
         return null;
     }
 
-    /// The hint that a change of a relative key gives.
+    /// The wake-up hint for a change of a relative key.
     public static WakeUps.Hint hint(String key) {
         return switch (parse(key)) {
             case DcsKey.Single.LEADER -> WakeUps.Hint.LEADER;

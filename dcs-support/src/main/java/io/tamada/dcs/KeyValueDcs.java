@@ -31,12 +31,12 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The store contract, written once over a key-value store.
+/// Implements [DistributedConfigStore] on top of a [KeyValueStore].
 ///
-/// The member entry and the leader key share one session, so whatever keeps the one alive keeps the
-/// other too: who gives up the lease while it goes on publishing itself has to release it. Another
-/// ttl means another session; both keys pass over to it while they belong to the old one, so that
-/// neither is ever free.
+/// The member key and the leader key share one session, so renewing one also renews the other. A
+/// member that gives up the leader lease but keeps its member key must therefore release the lease
+/// explicitly. A change of `ttl` opens a new session. Both keys move to it while the old session
+/// still owns them, so neither is ever free.
 public final class KeyValueDcs implements DistributedConfigStore {
 
     private final KeyValueStore store;
@@ -44,19 +44,21 @@ public final class KeyValueDcs implements DistributedConfigStore {
     private final Sessions sessions;
     private final OwnMember own;
     private final Ownership ownership = new Ownership();
-    private final LastAnswer last = new LastAnswer();
+    private final ReadCache last = new ReadCache();
     private final LeaderLease lease;
     private final ClusterDecoder decoder;
 
-    /// @param member who we are; null for a tool that takes no lease and publishes nothing
-    /// @param ttl of the first session, until a call asks for another
+    /// Creates a DCS client.
+    ///
+    /// @param member the local member; null for a tool, which takes no lease and has no member key
+    /// @param ttl the TTL of the first session, used until a call requests another
     public KeyValueDcs(KeyValueStore store, @Nullable MemberName member, Duration ttl) {
         this(store, member, ttl, new ReentrantLock(), new ClusterDecoder());
     }
 
-    /// As above, with the lock that keeps two callers from opening two sessions, and with a decoder
-    /// that several connections to one cluster may share: what has not changed is decoded once for
-    /// all of them.
+    /// Creates a DCS client with a given lock and decoder. The lock prevents concurrent callers
+    /// from opening two sessions. Several connections to one cluster can share the decoder, so that
+    /// an unchanged key is decoded only once.
     public KeyValueDcs(
             KeyValueStore store,
             @Nullable MemberName member,
@@ -78,26 +80,27 @@ public final class KeyValueDcs implements DistributedConfigStore {
 
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
-        long news = ownership.news();
+        long changeCount = ownership.changeCount();
         long at = by.source().nanos();
-        LastAnswer.Question question = last.asked(at);
+        ReadCache.PendingRead pending = last.asked(at);
         return switch (store.range(by)) {
             case KeyValueStore.Range.Seen(var entries) -> {
                 ClusterView view = decoder.decode(entries);
                 if (view.leader() instanceof LeaderKey.HeldBy(_, _, String session)) {
-                    ownership.seen(session, at, news);
+                    ownership.seen(session, at, changeCount);
                 }
-                question.answered(view);
+                pending.answered(view);
                 yield new ReadResult.Seen(view);
             }
             case KeyValueStore.Range.Unknown(String problem) -> {
-                last.silence();
+                last.noResponse();
                 yield new ReadResult.Unknown(problem);
             }
         };
     }
 
-    /// What the store tells by itself, or its last answer while it has told of no change.
+    /// Returns the state from the watch, or the last read while no change has been reported. Reads
+    /// from the DCS if neither is current or the leader key is free.
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
         ClusterView known = known(by.source().nanos());
@@ -124,11 +127,11 @@ public final class KeyValueDcs implements DistributedConfigStore {
         return noted(store.put(key, text, when, null, by));
     }
 
-    /// What we have changed ourselves is part of no earlier answer.
+    /// Invalidates the cached read, which does not include this client's own write.
     private WriteResult noted(WriteResult result) {
         last.outdated();
         if (result instanceof WriteResult.Unknown) {
-            last.silence();
+            last.noResponse();
         }
         return result;
     }
@@ -136,7 +139,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
     private LeaseResult noted(LeaseResult result) {
         last.outdated();
         if (result instanceof LeaseResult.Unknown) {
-            last.silence();
+            last.noResponse();
         }
         return result;
     }
@@ -204,7 +207,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
         return own.settle(session, by)
                 ? new WriteResult.Applied(new Revision(session.id()))
                 : new WriteResult.Refused(
-                        "the session was replaced: the member entry has to be written again");
+                        "the DCS session was replaced; the member key must be written again");
     }
 
     @Override
@@ -224,7 +227,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        Subscription own = store.watch(ownership.heardBy(last.heardBy(wakeUps)));
+        Subscription own = store.watch(ownership.observing(last.observing(wakeUps)));
         AtomicBoolean over = new AtomicBoolean();
         return () -> {
             own.close();

@@ -14,75 +14,76 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The little that a key-value store has to be able to do to carry a cluster. [KeyValueDcs] does
-/// the rest.
+/// The minimal operations that a key-value store must provide to serve as a DCS. [KeyValueDcs]
+/// implements the rest.
 ///
-/// Keys are relative to the cluster's base path (`leader`, `members/a`; see [KeyPaths]), values are
-/// text. Every call comes back by its deadline and has three outcomes; *refused* and *unknown* are
-/// never confused. May be called from any thread, and is interruptible: what was interrupted is
-/// unknown to its caller. Nothing is sent again once the deadline has passed, and nothing that was
-/// sent is sent again unless it is certain that it had no effect, or its precondition makes the
-/// second time harmless.
+/// Keys are relative to the cluster's base path (`leader`, `members/a`; see [KeyPaths]), and values
+/// are text. Every call returns by its deadline with one of three outcomes: success, *refused* or
+/// *unknown*. An unknown outcome is never reported as refused.
+///
+/// Implementations are thread-safe and interruptible; the outcome of an interrupted call is
+/// unknown. They never resend a request after the deadline. Before it, they resend only if the
+/// request certainly had no effect or its precondition makes a duplicate harmless.
 public interface KeyValueStore extends AutoCloseable {
 
     DcsCapabilities capabilities();
 
-    /// Reads all keys of the cluster, with every write that was applied before the call began.
+    /// Reads all keys of the cluster. The result includes every write applied before the call
+    /// started.
     Range range(Deadline by) throws InterruptedException;
 
-    /// All keys as a watch has told them, where it tells values, without asking: with every write
-    /// that this store made, and with all others that are not on their way just now.
+    /// Returns all keys from the watch cache, without a request, if the watch delivers values. The
+    /// result includes every write of this client, and all other writes except those whose events
+    /// are still in transit.
     ///
-    /// @param within so long ago at most it must have been certain that nothing was missed
-    /// @return null when only [#range] can tell
+    /// @param within the maximum time since the cache was last known to be complete
+    /// @return null if the caller must use [#range]
     default @Nullable List<Entry> told(Duration within) {
         return null;
     }
 
-    /// Writes a key if the precondition holds. In the same atomic step the key passes to the
-    /// session that is given, from whichever it belonged to: there is no moment in which it is
-    /// free.
+    /// Writes a key if the precondition holds. The same atomic step moves the key from its previous
+    /// session to the given one, so the key is never free.
     ///
-    /// @param session the key vanishes with this session; null for a key that stays. A session that
-    ///   doesn't exist any more makes the write refused with [#SESSION_LOST].
+    /// @param session the session with which the key expires; null for a persistent key. If the
+    ///   session no longer exists, the write is refused with [#SESSION_LOST].
     WriteResult put(
             String key, String value, Precondition when, @Nullable Session session, Deadline by)
             throws InterruptedException;
 
-    /// Deletes a key if the precondition holds. What isn't there counts as deleted, whatever the
+    /// Deletes a key if the precondition holds. Deleting a missing key succeeds regardless of the
     /// precondition.
     WriteResult remove(String key, Precondition when, Deadline by) throws InterruptedException;
 
-    /// Deletes a key if it belongs to this session. Refused when it is somebody else's or gone.
+    /// Deletes a key if this session owns it. Refused if another session owns it or it is missing.
     WriteResult removeOwned(String key, Session session, Deadline by) throws InterruptedException;
 
     /// Deletes every key of the cluster.
     WriteResult removeAll(Deadline by) throws InterruptedException;
 
-    /// Opens a session that lives for `ttl` without renewal, or for as much longer as the store's
-    /// own rules make it. It counts, at the earliest, from when the call began.
+    /// Opens a session that lasts for `ttl` without renewal, or longer if the DCS enforces a
+    /// minimum. The TTL starts no earlier than the start of the call.
     ///
-    /// @return [SessionResult.Granted], or [SessionResult.Lost] with the reason when the store
-    ///   answered no
+    /// @return [SessionResult.Granted], or [SessionResult.Lost] with the reason if the DCS refused
     SessionResult openSession(Duration ttl, Deadline by) throws InterruptedException;
 
-    /// Prolongs a session and, where `ownedKey` is given, makes sure that the key still belongs to
-    /// it: one atomic step where the store can do that, else the check comes last. The new time
-    /// counts, at the earliest, from when the call began.
+    /// Renews a session and, if `ownedKey` is given, verifies that the session still owns that key.
+    /// Both are one atomic step if the DCS supports it; otherwise the check comes last. The new TTL
+    /// starts no earlier than the start of the call.
     ///
-    /// @return [SessionResult.NotOwner] when the session lives, but the key is somebody else's or
-    ///   gone
+    /// @return [SessionResult.NotOwner] if the session is alive, but the key is missing or owned by
+    ///   another session
     SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException;
 
-    /// As [#renewSession] for a session that no lease rests on: nobody counts on its time to the
-    /// moment.
+    /// Like [#renewSession], for a session without the leader lease. Its exact expiry time does not
+    /// affect safety.
     default SessionResult keepSession(Session session, Deadline by) throws InterruptedException {
         return renewSession(session, null, by);
     }
 
-    /// Whether [#renewSession] makes a request of its own to look after `ownedKey`. It is then
-    /// asked to only where something may have happened to the key.
+    /// Whether [#renewSession] needs a separate request to check `ownedKey`. If so, the check is
+    /// requested only when the key may have changed.
     default boolean looksAfterKeysApart() {
         return false;
     }
@@ -95,25 +96,27 @@ public interface KeyValueStore extends AutoCloseable {
         return Optional.empty();
     }
 
-    /// Tells of changes below the base path, until closed; [KeyPaths#hint] says which hint a key
-    /// gives.
+    /// Reports changes below the base path until the subscription is closed. [KeyPaths#hint] maps
+    /// each key to its hint.
     Subscription watch(WakeUps wakeUps);
 
-    /// Frees connections and threads. Sessions are left to expire; what is called afterwards is
-    /// answered with unknown.
+    /// Releases connections and threads. Sessions are left to expire. Later calls return an unknown
+    /// outcome.
     @Override
     void close();
 
-    /// The reason of a refused write whose session is gone.
+    /// The reason given when a write is refused because its session no longer exists.
     String SESSION_LOST = "session lost";
 
-    /// @param id the store's token
-    /// @param ttl as granted
+    /// A DCS session.
+    ///
+    /// @param id the ID assigned by the DCS
+    /// @param ttl the granted TTL
     record Session(String id, Duration ttl) {}
 
-    /// A key as read.
+    /// A key as read from the DCS.
     ///
-    /// @param session the session it belongs to; null for none
+    /// @param session the owning session; null for none
     record Entry(String key, String value, Revision revision, @Nullable String session) {}
 
     sealed interface Range {
@@ -129,10 +132,10 @@ public interface KeyValueStore extends AutoCloseable {
     sealed interface SessionResult {
         record Granted(Session session) implements SessionResult {}
 
-        /// The store answered: the session is gone.
+        /// The DCS reported that the session no longer exists.
         record Lost(String reason) implements SessionResult {}
 
-        /// The session lives, but the key is not its own (any more).
+        /// The session is alive but does not own the key.
         record NotOwner(Session session, String reason) implements SessionResult {}
 
         record Unknown(String problem) implements SessionResult {}

@@ -17,16 +17,16 @@ import io.tamada.ha.time.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader key: taken, renewed and given back.
+/// Acquires, renews and releases the leader key.
 ///
-/// Whatever is granted rests on a session that was opened or renewed within the same call, so that
-/// its time may be counted from the call's beginning.
+/// Every grant is based on a session that was opened or renewed in the same call, so its TTL can be
+/// measured from the start of the call.
 final class LeaderLease {
 
     private static final String KEY = KeyPaths.key(DcsKey.LEADER);
 
-    /// A session found lost is replaced once within a call; twice would be a store that can't keep
-    /// any.
+    /// A lost session is replaced once per call. A second loss means that the DCS cannot keep
+    /// sessions.
     private static final int ATTEMPTS_MAX = 2;
 
     private final KeyValueStore store;
@@ -42,8 +42,8 @@ final class LeaderLease {
         this.ownership = ownership;
     }
 
-    /// True while the key is believed to belong to this session, which must not be replaced on the
-    /// side then.
+    /// True while this session is believed to own the key. Other code must not replace the session
+    /// during that time.
     boolean isBoundTo(Session session) {
         return session.id().equals(boundTo);
     }
@@ -60,7 +60,7 @@ final class LeaderLease {
                         case TAKE -> asItIs(by);
                     };
             if (when == null) {
-                return new LeaseResult.Unknown("the leader key can't be read");
+                return new LeaseResult.Unknown("cannot read the leader key");
             }
             WriteResult put = store.put(KEY, request.holder().value(), when, session, by);
             if (isSessionLost(put)) {
@@ -76,9 +76,9 @@ final class LeaderLease {
         }
     }
 
-    /// What to demand of the key in order to overwrite it as it is now; null when that can't be
-    /// told. Overwriting without any condition could hit another holder, long after the call, when
-    /// the request is slow.
+    /// Returns the precondition for overwriting the key in its current state, or null if the key
+    /// cannot be read. A delayed unconditional write could overwrite another holder long after the
+    /// call.
     private @Nullable Precondition asItIs(Deadline by) throws InterruptedException {
         return switch (store.range(by)) {
             case Range.Unknown _ -> null;
@@ -93,15 +93,15 @@ final class LeaderLease {
         return entries.stream().filter(e -> e.key().equals(KEY)).findFirst().orElse(null);
     }
 
-    /// The key is there. It may be ours: by an earlier call whose answer was lost, or by an earlier
-    /// process of ours.
+    /// Handles an existing key. This member may own it, through an earlier call whose response was
+    /// lost or through an earlier agent process.
     ///
-    /// The key of an earlier process is replaced at once, guarded by its revision, so that a
-    /// restarted agent needn't wait for its own lease to run out. That takes it from nobody: names
-    /// are unique, an agent makes sure at its start that no other one of its name lives, and both
-    /// processes manage the same server.
+    /// The key of an earlier process is replaced immediately, conditional on its revision, so that
+    /// a restarted agent need not wait for its own lease to expire. This is safe: names are unique,
+    /// an agent checks at startup that no other agent has its name, and both processes manage the
+    /// same server.
     ///
-    /// @param expected the only other session the key may belong to; null for any
+    /// @param expected the only other session that may own the key; null for any
     private LeaseResult reclaim(
             MemberName self, Session session, @Nullable String expected, Deadline by)
             throws InterruptedException {
@@ -110,7 +110,8 @@ final class LeaderLease {
             case Range.Seen(List<Entry> entries) -> {
                 Entry key = leader(entries);
                 if (key == null) {
-                    yield new LeaseResult.Refused("the leader key was somebody's, and is gone");
+                    yield new LeaseResult.Refused(
+                            "the leader key existed during the attempt and has since been removed");
                 }
                 if (!key.value().equals(self.value())) {
                     yield new LeaseResult.Refused("the leader key is held by " + key.value());
@@ -134,7 +135,9 @@ final class LeaderLease {
         LeaseGrant held = renewal.held();
         Session session = sessions.current();
         if (session == null) {
-            return remembered(new LeaseResult.Refused("the session of the lease is gone"), by);
+            return remembered(
+                    new LeaseResult.Refused("the DCS session of the leader lease no longer exists"),
+                    by);
         }
         if (!session.id().equals(held.session())) {
             return remembered(rebound(renewal, by), by);
@@ -149,12 +152,12 @@ final class LeaderLease {
     private LeaseResult prolonged(LeaseGrant held, Session session, Deadline by)
             throws InterruptedException {
         boolean certain = store.looksAfterKeysApart() && ownership.isCertain(session, by.source());
-        long news = ownership.news();
+        long changeCount = ownership.changeCount();
         long at = by.source().nanos();
         return switch (store.renewSession(session, certain ? null : KEY, by)) {
             case SessionResult.Granted(Session now) -> {
                 if (!certain) {
-                    ownership.seen(now.id(), at, news);
+                    ownership.seen(now.id(), at, changeCount);
                 }
                 yield granted(held.holder(), held.revision(), now);
             }
@@ -167,8 +170,8 @@ final class LeaderLease {
         };
     }
 
-    /// Another ttl: a new session, to which the key passes in one step. A store that opens none
-    /// leaves the lease with the time it has.
+    /// Moves the key atomically to a new session with the new TTL. If the DCS opens no session, the
+    /// lease keeps its current TTL.
     private LeaseResult moved(LeaseRenewal renewal, LeaseResult prolonged, Deadline by)
             throws InterruptedException {
         LeaseGrant held = renewal.held();
@@ -177,14 +180,13 @@ final class LeaderLease {
         }
         WriteResult put =
                 store.put(KEY, held.holder().value(), Precondition.at(held.revision()), next, by);
-        // A refusal may be about a revision that an unanswered move of ours changed: the key itself
-        // tells.
+        // An earlier move whose response was lost may have changed the revision, so read the key.
         return put instanceof WriteResult.Refused && !isSessionLost(put)
                 ? reclaim(held.holder(), next, held.session(), by)
                 : moveResult(put, held, next);
     }
 
-    /// The session was replaced, but it isn't known that the key passed over to the new one.
+    /// Handles a replaced session when it is unknown whether the key moved to the new one.
     private LeaseResult rebound(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         LeaseGrant held = renewal.held();
         SessionResult fresh = sessions.fresh(renewal.ttl(), by);
@@ -198,13 +200,13 @@ final class LeaderLease {
         if (isSessionLost(put)) {
             sessions.forget(next);
             return new LeaseResult.Unknown(
-                    "the new session was lost before the leader key passed over to it");
+                    "the new DCS session was lost before the leader key was moved to it");
         }
         return result(put, held.holder(), next);
     }
 
-    /// Gives the key back. When it isn't known what came of it, the request may still arrive: then
-    /// the session is given up as well, so that it can't hit a key that is granted to us again.
+    /// Releases the key. If the outcome is unknown, the request may still arrive. The session is
+    /// then abandoned too, so that the request cannot delete a key that this member acquires later.
     WriteResult release(LeaseGrant held, Deadline by) throws InterruptedException {
         boundTo = null;
         WriteResult result = new WriteResult.Unknown("interrupted");
@@ -235,14 +237,14 @@ final class LeaderLease {
                 boundTo = grant.session();
                 Session session = sessions.current();
                 if (session != null && session.id().equals(grant.session())) {
-                    // If it can't pass over now, the next write or [KeyValueDcs#keepSession] will
-                    // see to it.
+                    // If the move fails now, the next write or [KeyValueDcs#keepSession] retries
+                    // it.
                     own.settle(session, by);
                 }
             }
             case LeaseResult.Refused _ -> boundTo = null;
             case LeaseResult.Unknown _ -> {
-                // What was believed is still the best guess.
+                // Keep the previous assumption.
             }
         }
         return result;

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `members/<name>`: what a member publishes about itself.
+/// Codec for the `members/<name>` keys, which hold the status that each member publishes.
 final class MemberCodec {
 
     private static final Set<String> KNOWN =
@@ -41,7 +41,7 @@ final class MemberCodec {
                     "scheduled_restart",
                     "pause");
 
-    /// What a member that says nothing of it is taken for.
+    /// Defaults for a member that publishes no state or role.
     private static final String UNKNOWN_STATE = "unknown";
 
     private static final String UNKNOWN_ROLE = "replica";
@@ -209,8 +209,8 @@ final class MemberCodec {
                 + database;
     }
 
-    /// The oldest form: a connection URL that carries the REST address as application name.
-    /// Credentials are dropped.
+    /// Decodes the oldest format: a connection URL with the REST API URL as its application name.
+    /// Credentials are removed.
     private static MemberStatus fromUrl(MemberName name, String text) {
         MemberStatus.Builder member =
                 MemberStatus.builder(name).state(UNKNOWN_STATE).role(UNKNOWN_ROLE);
@@ -243,7 +243,7 @@ final class MemberCodec {
                 return url;
             }
         } catch (URISyntaxException e) {
-            // A password may hold any character: cut at the last at-sign before the path.
+            // A password may contain any character: cut at the last at-sign before the path.
         }
         int start = url.indexOf("://") + 3;
         int slash = url.indexOf('/', url.lastIndexOf('@') < 0 ? start : url.lastIndexOf('@'));

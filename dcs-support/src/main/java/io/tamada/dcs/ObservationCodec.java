@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Decisions with all that they were made from, as JSON trees: what a journal's dump is made of.
+/// Converts HA decisions and their inputs to and from JSON trees, for journal dumps.
 ///
-/// Values of the dynamic configuration whose name sounds like a secret are left out. The form is
-/// that of this version of the software, and no other reads it.
+/// Dynamic configuration values whose names suggest a secret are masked. The format is specific to
+/// this version; other versions cannot read it.
 public final class ObservationCodec {
 
     private final RecordTree tree;
@@ -22,17 +22,19 @@ public final class ObservationCodec {
         this.tree = new RecordTree().with(HeldLease.class, this::lease, map -> lease(map, leases));
     }
 
-    /// How a lease is made again from what was written of it.
+    /// Recreates a lease from its recorded form.
     @FunctionalInterface
     public interface Leases {
-        /// @throws IllegalArgumentException when leases can't be made here
+        /// Creates the lease.
+        ///
+        /// @throws IllegalArgumentException if this factory cannot create leases
         HeldLease of(LeaseGrant grant, long edgeNanos);
     }
 
-    /// Writes only.
+    /// Returns a codec that only writes.
     public static ObservationCodec writing() {
         return new ObservationCodec((_, _) -> {
-            throw new IllegalArgumentException("a lease can't be read here");
+            throw new IllegalArgumentException("a write-only codec cannot read a lease");
         });
     }
 
@@ -46,7 +48,7 @@ public final class ObservationCodec {
         return result;
     }
 
-    /// An entry without what it was decided from.
+    /// Converts a journal entry without its observation.
     public Map<String, @Nullable Object> entry(JournalEntry entry) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("sequence", entry.sequence());
@@ -64,7 +66,9 @@ public final class ObservationCodec {
         return Objects.requireNonNull(tree.write(seen, Observation.class));
     }
 
-    /// @throws JsonException when it is none
+    /// Reads an observation.
+    ///
+    /// @throws JsonException if the tree is not an observation
     public Observation read(Object observation) {
         if (tree.read(observation, Observation.class) instanceof Observation seen) {
             return seen;

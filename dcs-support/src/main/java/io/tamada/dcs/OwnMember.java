@@ -8,10 +8,10 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
-/// Our own member entry, and which session it lives in.
+/// The local member's key and the session that owns it.
 final class OwnMember {
 
-    /// What was last written.
+    /// The last write.
     private record Written(String key, String text, Revision revision, Session session) {}
 
     private static final int ATTEMPTS_MAX = 2;
@@ -25,7 +25,7 @@ final class OwnMember {
         this.sessions = sessions;
     }
 
-    /// Writes the entry into the present session. A session found lost is replaced once.
+    /// Writes the key in the current session. A lost session is replaced once.
     WriteResult write(String key, String text, Precondition when, Deadline by)
             throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
@@ -54,15 +54,15 @@ final class OwnMember {
         }
     }
 
-    /// The entry was deleted on purpose.
+    /// Records that the key was deleted deliberately.
     void withdrawn() {
         written = null;
     }
 
-    /// Makes sure that the entry, if one was written, lives in this session. It passes over only
-    /// while it is just as it was written, so that no newer one is ever undone.
+    /// Moves the key to this session, if the key was written. The move is conditional on the last
+    /// written revision, so it never overwrites a newer value.
     ///
-    /// @return false when the entry has to be written again
+    /// @return false if the key must be written again
     boolean settle(Session session, Deadline by) throws InterruptedException {
         Written last = written;
         if (last == null || last.session().id().equals(session.id())) {

@@ -4,39 +4,42 @@ import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.MemberName;
 import org.jspecify.annotations.Nullable;
 
-/// Whose store it is: a member takes leases and publishes itself by its own name alone.
+/// The member that opened a DCS client. A member acquires leases and publishes its status only
+/// under its own name.
 ///
 /// @param member null for a tool, which does neither
 public record OwnName(@Nullable MemberName member) {
 
-    /// @throws IllegalArgumentException for a name with a slash, which no key can hold
+    /// Validates the name.
+    ///
+    /// @throws IllegalArgumentException if the name contains a slash, which is not valid in a key
     public OwnName {
         if (member != null) {
             KeyPaths.withoutSlash(member);
         }
     }
 
-    /// The member's name.
+    /// Returns the member name.
     ///
     /// @throws IllegalStateException for a tool
     public MemberName required() {
         if (member == null) {
-            throw new IllegalStateException("this store was opened without being a member");
+            throw new IllegalStateException("this DCS client was opened without a member name");
         }
         return member;
     }
 
-    /// Makes sure that it is ours.
+    /// Checks that the name is this member's.
     ///
-    /// @throws IllegalArgumentException for another member's
+    /// @throws IllegalArgumentException if it is another member's
     public void require(MemberName name) {
         if (!required().equals(name)) {
             throw new IllegalArgumentException(
-                    "this is the store of " + member + ", not of " + name);
+                    "this DCS client belongs to member " + member + ", not to " + name);
         }
     }
 
-    /// Whether it is the member's own entry.
+    /// Whether the key is this member's own member key.
     public boolean is(DcsKey key) {
         return member != null && key.equals(DcsKey.member(member));
     }

@@ -8,44 +8,44 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of whose the leader key is without asking.
+/// Tracks whether the session is known to own the leader key without reading the key.
 ///
-/// A session that lives keeps its key, unless somebody takes or deletes it on purpose, and of that
-/// the store tells whoever watches. So a renewal need not look at the key every time where that
-/// costs a request of its own: not while we watch, nothing was heard since the key was last seen to
-/// be ours, and that is no longer ago than the session's ttl.
+/// A live session keeps its key unless another client takes or deletes it deliberately, and the DCS
+/// reports that to watchers. If checking the key needs a separate request, a renewal can therefore
+/// skip it while a watch is active, no change was reported since the last check, and that check is
+/// more recent than the session's TTL.
 final class Ownership {
 
-    private record Sighting(String session, long atNanos, long news) {}
+    private record Sighting(String session, long atNanos, long changeCount) {}
 
     private final AtomicInteger watching = new AtomicInteger();
-    private final AtomicLong news = new AtomicLong();
+    private final AtomicLong changeCount = new AtomicLong();
     private volatile @Nullable Sighting last;
 
-    /// A listener that we hear along with.
-    WakeUps heardBy(WakeUps wakeUps) {
+    /// Wraps a listener so that its hints also invalidate the last check.
+    WakeUps observing(WakeUps wakeUps) {
         watching.incrementAndGet();
         return hint -> {
             if (hint == Hint.LEADER || hint == Hint.CONNECTION || hint == Hint.OTHER) {
-                news.incrementAndGet();
+                changeCount.incrementAndGet();
             }
             wakeUps.wake(hint);
         };
     }
 
-    /// A listener has gone.
+    /// Records that a listener was removed.
     void watchEnded() {
         watching.decrementAndGet();
     }
 
-    /// To be called before the key is looked at, and given to [#seen].
-    long news() {
-        return news.get();
+    /// Returns the change counter. Call it before reading the key, and pass the result to [#seen].
+    long changeCount() {
+        return changeCount.get();
     }
 
-    /// The key was seen to belong to this session.
-    void seen(String session, long atNanos, long newsBefore) {
-        last = new Sighting(session, atNanos, newsBefore);
+    /// Records that a read showed this session as the key's owner.
+    void seen(String session, long atNanos, long changeCountBefore) {
+        last = new Sighting(session, atNanos, changeCountBefore);
     }
 
     boolean isCertain(Session session, TimeSource time) {
@@ -53,7 +53,7 @@ final class Ownership {
         return sighting != null
                 && watching.get() > 0
                 && sighting.session().equals(session.id())
-                && sighting.news() == news.get()
+                && sighting.changeCount() == changeCount.get()
                 && time.nanos() - sighting.atNanos() < session.ttl().toNanos();
     }
 }

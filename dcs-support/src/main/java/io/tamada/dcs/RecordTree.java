@@ -22,11 +22,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Records to plain trees and back, by the names of their components: for values that only this
-/// software itself reads again.
+/// Converts records to and from plain trees by component name, for values that only Tamada reads.
 ///
-/// A record that stands where a sealed type was declared says which one it is under `@`. Only types
-/// that the declarations permit are ever made.
+/// Where the declared type is sealed, the `@` field names the actual record type. Only permitted
+/// subtypes are ever instantiated.
 final class RecordTree {
 
     private static final String KIND = "@";
@@ -36,7 +35,7 @@ final class RecordTree {
     private final Map<Class<?>, Function<Object, Object>> writers = new LinkedHashMap<>();
     private final Map<Class<?>, Function<Map<?, ?>, Object>> readers = new LinkedHashMap<>();
 
-    /// How values of a type are written and read that is no record.
+    /// Registers the writer and reader for a type that is not a record.
     <T> RecordTree with(
             Class<T> type,
             Function<T, Map<String, @Nullable Object>> writer,
@@ -67,7 +66,7 @@ final class RecordTree {
     private Object other(Object value) {
         Function<Object, Object> writer = writers.get(value.getClass());
         if (writer == null) {
-            throw new IllegalArgumentException("can't be written: " + value.getClass().getName());
+            throw new IllegalArgumentException("cannot serialize " + value.getClass().getName());
         }
         return writer.apply(value);
     }
@@ -106,7 +105,7 @@ final class RecordTree {
         try {
             return component.getAccessor().invoke(value);
         } catch (IllegalAccessException | InvocationTargetException e) {
-            throw new IllegalArgumentException("can't be read: " + component, e);
+            throw new IllegalArgumentException("cannot read " + component, e);
         }
     }
 
@@ -129,7 +128,7 @@ final class RecordTree {
 
     // ---- read
 
-    /// @throws JsonException when the tree is not one of this type
+    /// @throws JsonException if the tree does not match this type
     @Nullable Object read(@Nullable Object tree, Type declared) {
         Class<?> type = raw(declared);
         if (tree == null) {
@@ -166,7 +165,7 @@ final class RecordTree {
         } catch (RuntimeException e) {
             throw e instanceof JsonException known
                     ? known
-                    : new JsonException("JSON: no " + type.getSimpleName() + ": " + e, e);
+                    : new JsonException("JSON: invalid " + type.getSimpleName() + ": " + e, e);
         }
     }
 
@@ -204,7 +203,7 @@ final class RecordTree {
         Class<?> type = kind == null ? declared : permitted(declared, (String) kind);
         if (type == null) {
             throw new JsonException(
-                    "JSON: " + kind + " is not a kind of " + declared.getSimpleName());
+                    "JSON: " + kind + " is not a subtype of " + declared.getSimpleName());
         }
         Function<Map<?, ?>, Object> reader = readers.get(type);
         return reader != null ? reader.apply(tree) : construct(type, tree, as);
@@ -226,7 +225,7 @@ final class RecordTree {
     private Object construct(Class<?> type, Map<?, ?> tree, Type as) {
         RecordComponent[] components = type.getRecordComponents();
         if (components == null) {
-            throw new JsonException("JSON: " + type.getSimpleName() + " can't be made");
+            throw new JsonException("JSON: " + type.getSimpleName() + " cannot be instantiated");
         }
         Class<?>[] types = new Class<?>[components.length];
         @Nullable Object[] values = new Object[components.length];
@@ -238,7 +237,7 @@ final class RecordTree {
             return type.getConstructor(types).newInstance(values);
         } catch (ReflectiveOperationException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new JsonException("JSON: no " + type.getSimpleName() + ": " + cause, e);
+            throw new JsonException("JSON: invalid " + type.getSimpleName() + ": " + cause, e);
         }
     }
 
@@ -248,7 +247,7 @@ final class RecordTree {
                 return constant;
             }
         }
-        throw new JsonException("JSON: " + type.getSimpleName() + " has no " + name);
+        throw new JsonException("JSON: " + type.getSimpleName() + " has no constant " + name);
     }
 
     private static Map<String, @Nullable Object> plain(Object tree) {
@@ -257,7 +256,8 @@ final class RecordTree {
         return result;
     }
 
-    /// The type of a component; of a generic record, as it was declared where the record stands.
+    /// Returns the type of a component. For a generic record, the type variable is resolved from
+    /// the declared type.
     private static Type typeOf(RecordComponent component, Type declared) {
         Type type = component.getGenericType();
         TypeVariable<?>[] variables = raw(declared).getTypeParameters();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// `scheduled_restart`, as a member publishes it.
+/// Codec for the `scheduled_restart` field of a member key.
 final class RestartCodec {
 
     private RestartCodec() {}
@@ -45,7 +45,7 @@ final class RestartCodec {
         Object schedule = map.get("schedule");
         Instant at = instant(schedule);
         if (at == null) {
-            member.problem("scheduled_restart.schedule is not a moment with a time zone");
+            member.problem("scheduled_restart.schedule is not a timestamp with a time zone");
             return null;
         }
         Object role = map.get("role");

@@ -9,12 +9,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/// The one session of a process: opened when first needed, opened anew after it was lost or when
-/// another ttl is asked for. One lock keeps two callers from opening two; renewals never wait for
-/// it.
+/// Manages the single DCS session of a process. It is opened on first use, and reopened after it is
+/// lost or when the requested TTL changes. A lock prevents concurrent callers from opening two
+/// sessions; renewals never wait for it.
 final class Sessions {
 
-    /// @param wanted the ttl that was asked for, which may be less than what was granted
+    /// @param wanted the requested TTL, which may be less than the granted one
     private record Open(Session session, Duration wanted) {}
 
     private final KeyValueStore store;
@@ -28,24 +28,24 @@ final class Sessions {
         this.ttl = ttl;
     }
 
-    /// The session, if one was opened and nobody said that it is gone.
+    /// Returns the session, or null if none is open or it was reported lost.
     @Nullable Session current() {
         Open now = open.get();
         return now == null ? null : now.session();
     }
 
-    /// What was last asked for.
+    /// Returns the last requested TTL.
     Duration ttl() {
         return ttl;
     }
 
-    /// True when there is a session and it was opened for this ttl.
+    /// True if there is a session and it was opened for this TTL.
     boolean serves(Duration wanted) {
         Open now = open.get();
         return now != null && now.wanted().equals(wanted);
     }
 
-    /// The store said that this session is gone.
+    /// Records that the DCS reported this session as lost.
     void forget(Session lost) {
         Open now = open.get();
         if (now != null && now.session().equals(lost)) {
@@ -53,19 +53,18 @@ final class Sessions {
         }
     }
 
-    /// Leaves the session to run out; the next call opens another.
+    /// Abandons the session and lets it expire. The next call opens a new one.
     void giveUp() {
         open.set(null);
     }
 
-    /// The session as it is, or a new one.
+    /// Returns the current session without renewing it, or opens one.
     SessionResult any(Deadline by) throws InterruptedException {
         Session now = current();
         return now == null ? opened(ttl, by) : new SessionResult.Granted(now);
     }
 
-    /// A session of this ttl whose time counts from this call: the present one renewed, or a new
-    /// one.
+    /// Returns a session whose TTL starts with this call: the current one renewed, or a new one.
     SessionResult fresh(Duration wanted, Deadline by) throws InterruptedException {
         ttl = wanted;
         Session now = current();
@@ -80,10 +79,10 @@ final class Sessions {
         return renewed;
     }
 
-    /// Opens a session, unless another call did so meanwhile: then that one, renewed.
+    /// Opens a session. If a concurrent call has opened one, renews that instead.
     private SessionResult opened(Duration wanted, Deadline by) throws InterruptedException {
         if (!opening.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
-            return new SessionResult.Unknown("another call is still opening the session");
+            return new SessionResult.Unknown("another call is still opening the DCS session");
         }
         try {
             Session now = current();

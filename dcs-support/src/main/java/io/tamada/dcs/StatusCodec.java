@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// `status`, and the position key that came before it.
+/// Codec for the `status` key and the legacy `optime/leader` key.
 final class StatusCodec {
 
     private StatusCodec() {}
@@ -43,7 +43,7 @@ final class StatusCodec {
             if (position != null && position >= 0) {
                 positions.put(String.valueOf(slot), Lsn.of(position));
             } else {
-                in.problem("slots." + slot + " is not a position");
+                in.problem("slots." + slot + " is not a valid LSN");
             }
         });
         return positions;
@@ -55,7 +55,7 @@ final class StatusCodec {
             if (item instanceof String name) {
                 names.add(name);
             } else {
-                in.problem("retain_slots holds " + Json.kind(item) + " instead of a slot's name");
+                in.problem("retain_slots contains " + Json.kind(item) + " instead of a slot name");
             }
         }
         return names;

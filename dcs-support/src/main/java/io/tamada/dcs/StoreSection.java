@@ -9,37 +9,38 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the settings of a store's section. What won't do is told with the setting's name, its
-/// value and what is allowed.
+/// Reads the settings of a DCS configuration section. Errors give the setting's name, its value and
+/// the allowed values.
 ///
-/// @param name of the section
+/// @param name the section name
 public record StoreSection(String name, ConfigDocument settings) {
 
     private static final int PORT_MAX = 65_535;
 
-    /// The error about a setting.
+    /// Creates the exception for an invalid setting.
     public IllegalArgumentException wrong(String key, String problem) {
         return new IllegalArgumentException(name + "." + key + ": " + problem);
     }
 
-    /// The value as it is; null when the setting is missing.
+    /// Returns the raw value, or null if the setting is missing.
     public @Nullable Object at(String key) {
         return settings.at(key);
     }
 
-    /// Text without blanks around it; null for none.
+    /// Returns the value without surrounding whitespace, or null if it is missing or blank.
     public @Nullable String text(String key) {
         String text = exactly(key);
         return text == null ? null : text.strip();
     }
 
-    /// Text as it was written, for passwords; null when it is missing or blank.
+    /// Returns the value exactly as written, for passwords; null if it is missing or blank.
     public @Nullable String exactly(String key) {
         Object value = at(key);
         return value == null || value.toString().isBlank() ? null : value.toString();
     }
 
-    /// A list, or text with commas; without blanks around the parts, and without empty ones.
+    /// Returns a list or a comma-separated string as a list. Items are stripped, and empty items
+    /// are dropped.
     public List<String> list(String key) {
         List<?> parts =
                 switch (at(key)) {
@@ -53,30 +54,39 @@ public record StoreSection(String name, ConfigDocument settings) {
                 .toList();
     }
 
-    /// @param standard counts when the setting is missing
-    /// @throws IllegalArgumentException for what is neither true nor false
-    public boolean flag(String key, boolean standard) {
+    /// Returns a boolean setting.
+    ///
+    /// @param defaultValue the value to use if the setting is missing
+    /// @throws IllegalArgumentException if the value is not a boolean
+    public boolean flag(String key, boolean defaultValue) {
         Object value = at(key);
         return value == null
-                ? standard
+                ? defaultValue
                 : Values.bool(value)
-                        .orElseThrow(() -> wrong(key, "'" + value + "' is neither true nor false"));
+                        .orElseThrow(() ->
+                                wrong(
+                                        key,
+                                        "'"
+                                                + value
+                                                + "' is not a valid boolean; use true or false"));
     }
 
-    /// @param standard counts when the setting is missing
-    /// @throws IllegalArgumentException for what is no port
-    public int port(String key, int standard) {
+    /// Returns a port setting.
+    ///
+    /// @param defaultValue the value to use if the setting is missing
+    /// @throws IllegalArgumentException if the value is not a valid port
+    public int port(String key, int defaultValue) {
         Object value = at(key);
-        long port = value == null ? standard : Values.integer(value).orElse(0);
+        long port = value == null ? defaultValue : Values.integer(value).orElse(0);
         if (port < 1 || port > PORT_MAX) {
-            throw wrong(key, "'" + value + "' is not a port");
+            throw wrong(key, "'" + value + "' is not a valid port (1 to 65535)");
         }
         return (int) port;
     }
 
-    /// A file that can be read; null when the setting is missing.
+    /// Returns the path of a readable file, or null if the setting is missing.
     ///
-    /// @throws IllegalArgumentException for one that can't
+    /// @throws IllegalArgumentException if the file is not readable
     public @Nullable Path file(String key) {
         String text = text(key);
         if (text == null) {
@@ -87,21 +97,22 @@ public record StoreSection(String name, ConfigDocument settings) {
             if (Files.isReadable(file)) {
                 return file;
             }
-            throw wrong(key, file + " can't be read");
+            throw wrong(key, file + " does not exist or is not readable");
         } catch (InvalidPathException _) {
-            throw wrong(key, "'" + text + "' is not a path");
+            throw wrong(key, "'" + text + "' is not a valid path");
         }
     }
 
-    /// The files that `cacert`, `cert` and `key` name; a certificate's file may hold its key, too.
+    /// Returns the TLS files named by `cacert`, `cert` and `key`. The certificate file may also
+    /// contain the key.
     ///
-    /// @param verifies false to trust everybody
-    /// @throws IllegalArgumentException for a file that can't be read, or a key without certificate
+    /// @param verifies false to skip verification of the server certificate
+    /// @throws IllegalArgumentException if a file is not readable, or `key` is set without `cert`
     public PemTls tls(boolean verifies) {
         Path certificate = file("cert");
         Path key = file("key");
         if (certificate == null && key != null) {
-            throw wrong("cert", "is missing, and key is given");
+            throw wrong("cert", "is required when key is set");
         }
         return new PemTls(
                 name, file("cacert"), certificate, key == null ? certificate : key, verifies);

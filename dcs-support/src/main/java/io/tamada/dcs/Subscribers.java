@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Who wants to hear of a store's changes.
+/// The listeners for changes in a DCS.
 public final class Subscribers {
 
-    /// One subscription: a listener may be registered twice, and each ends by itself.
+    /// One subscription. A listener may be registered twice, and each subscription ends separately.
     private static final class Subscriber {
         private final WakeUps wakeUps;
 
@@ -20,12 +20,12 @@ public final class Subscribers {
 
     private final List<Subscriber> all = new CopyOnWriteArrayList<>();
 
-    /// Nobody yet.
+    /// Creates an empty set of listeners.
     public Subscribers() {
-        // Nothing to be prepared.
+        // No initialization is needed.
     }
 
-    /// Adds one, until the subscription is closed.
+    /// Adds a listener until the returned subscription is closed.
     public Subscription add(WakeUps wakeUps) {
         Subscriber own = new Subscriber(wakeUps);
         all.add(own);
@@ -36,7 +36,7 @@ public final class Subscribers {
         return all.isEmpty();
     }
 
-    /// Passes hints on to everybody.
+    /// Delivers hints to all listeners.
     public void tell(Collection<WakeUps.Hint> hints) {
         for (Subscriber subscriber : all) {
             hints.forEach(subscriber.wakeUps::wake);

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// `sync`, as others wrote it.
+/// Decodes the `sync` key.
 final class SyncCodec {
 
     private SyncCodec() {}
@@ -40,8 +40,8 @@ final class SyncCodec {
         return new SyncState(leader, standbys, quorum(in, in.number("quorum"), standbys.size()));
     }
 
-    /// A number that no voters can reach is read as the strictest that they can: fewer candidates
-    /// qualify, never more.
+    /// An unattainable quorum is replaced with the strictest attainable one, so that fewer
+    /// candidates qualify, never more.
     private static int quorum(Fields in, @Nullable Long quorum, int voters) {
         if (quorum == null || quorum == 0) {
             return 0;
@@ -51,7 +51,7 @@ final class SyncCodec {
             in.problem(
                     "quorum "
                             + quorum
-                            + " can't be reached by "
+                            + " cannot be reached with "
                             + voters
                             + " voters: using "
                             + strictest);

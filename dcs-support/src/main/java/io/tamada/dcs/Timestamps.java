@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Moments as Patroni and its users write them.
+/// Parses and formats timestamps as Patroni and its users write them.
 public final class Timestamps {
 
     private static final String TIME =
@@ -70,18 +70,18 @@ public final class Timestamps {
 
     private Timestamps() {}
 
-    /// Reads a moment in one of the common forms. Empty when it can't be understood, or when it
-    /// names no time zone: a guess could be hours off.
+    /// Parses a timestamp in one of the common formats. Returns empty if the text is invalid or has
+    /// no time zone, because a guessed zone could be wrong by hours.
     public static Optional<Instant> parse(String text) {
         return parseWithOffset(text).map(OffsetDateTime::toInstant);
     }
 
-    /// As [#parse], and keeps the offset that the text gives.
+    /// Like [#parse], but keeps the offset given in the text.
     public static Optional<OffsetDateTime> parseWithOffset(String text) {
         return match(text).flatMap(m -> m.group("zone") == null ? Optional.empty() : dateTime(m));
     }
 
-    /// True for a moment that could be understood if only it named its time zone.
+    /// True if the text is a valid timestamp except for a missing time zone.
     public static boolean lacksZone(String text) {
         return match(text)
                 .filter(m -> m.group("zone") == null)
@@ -91,19 +91,19 @@ public final class Timestamps {
 
     /// ISO 8601 in UTC as Python prints it: `2026-11-23T18:03:47.198008+00:00`, without a fraction
     /// that is zero.
-    public static String iso(Instant moment) {
-        return iso(moment.atOffset(ZoneOffset.UTC));
+    public static String iso(Instant timestamp) {
+        return iso(timestamp.atOffset(ZoneOffset.UTC));
     }
 
-    /// As [#iso(Instant)], with the given offset: `2050-01-01T12:00:00+02:00`.
-    public static String iso(OffsetDateTime moment) {
-        return (moment.getNano() / 1000 == 0 ? SECONDS : MICROS).format(moment);
+    /// Like [#iso(Instant)], with the given offset: `2050-01-01T12:00:00+02:00`.
+    public static String iso(OffsetDateTime timestamp) {
+        return (timestamp.getNano() / 1000 == 0 ? SECONDS : MICROS).format(timestamp);
     }
 
     /// The form of `postmaster_start_time`: `2026-11-23 18:01:43.384040+00:00`, without a fraction
     /// that is zero.
-    public static String sql(Instant moment) {
-        return iso(moment).replace('T', ' ');
+    public static String sql(Instant timestamp) {
+        return iso(timestamp).replace('T', ' ');
     }
 
     private static Optional<Matcher> match(String text) {
@@ -139,7 +139,7 @@ public final class Timestamps {
         String half = m.group("half");
         if (half != null) {
             if (hour < 1 || hour > 12) {
-                throw new DateTimeException("hour " + hour + " of half a day");
+                throw new DateTimeException("hour " + hour + " is not valid with AM or PM");
             }
             hour = hour % 12 + (half.toLowerCase(Locale.ROOT).startsWith("p") ? 12 : 0);
         }

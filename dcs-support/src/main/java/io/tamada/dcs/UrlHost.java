@@ -13,19 +13,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which host and port a URL names.
+/// The host and port of a URL.
 ///
-/// To [URI] a host whose name has an underscore is none, and Java's HTTP client refuses to ask it.
-/// Name servers know such hosts, and containers often have such names.
+/// [URI] does not recognize a host name that contains an underscore, and the JDK HTTP client
+/// rejects it. DNS resolves such names, and containers often have them.
 ///
-/// @param host without the brackets around an IPv6 address
-/// @param port -1 when there is none
+/// @param host the host, without the brackets around an IPv6 address
+/// @param port the port; -1 if there is none
 public record UrlHost(String host, int port) {
 
     private static final Pattern PLACE =
             Pattern.compile("(?:[^@]*@)?([A-Za-z0-9_.-]+)(?::([0-9]{1,5}))?");
 
-    /// Null for a URL that names no host.
+    /// Returns the host and port of a URL, or null if it has no host.
     public static @Nullable UrlHost of(URI url) {
         String host = url.getHost();
         if (host != null) {
@@ -40,21 +40,22 @@ public record UrlHost(String host, int port) {
                 : null;
     }
 
-    /// The same URL as Java's HTTP client takes it: a host that it would refuse is replaced by its
-    /// address. A certificate then has to bear the address, where names are compared.
+    /// Returns the URL in a form that the JDK HTTP client accepts. A host name that the client
+    /// would reject is replaced with its IP address. If host names are verified, the server
+    /// certificate must then contain that address.
     ///
-    /// @param patience how long the address may be looked for
-    /// @throws UnresolvedAddressException when it isn't found
-    public static URI askable(URI url, Duration patience) throws InterruptedException {
+    /// @param timeout the maximum time for the lookup
+    /// @throws UnresolvedAddressException if the name cannot be resolved in time
+    public static URI askable(URI url, Duration timeout) throws InterruptedException {
         try {
-            return askable(url).get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return askable(url).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException _) {
             throw new UnresolvedAddressException();
         }
     }
 
-    /// As [#askable(URI,Duration)], without waiting: it is there at once where nothing has to be
-    /// looked for, and fails with an [UnknownHostException].
+    /// Like [#askable(URI,Duration)], but does not block. The result is already complete if no
+    /// lookup is needed. A failed lookup completes it with an [UnknownHostException].
     public static CompletableFuture<URI> askable(URI url) {
         UrlHost place = url.getHost() == null ? of(url) : null;
         if (place == null) {

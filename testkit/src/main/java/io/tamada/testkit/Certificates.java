@@ -19,8 +19,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.PBEParameterSpec;
 
-/// A certificate authority for the tests of real servers with TLS, and what it signed, as PEM files
-/// in a folder. Made by the JDK's `keytool`.
+/// A CA for tests of real servers with TLS. It writes its certificates as PEM files to a directory,
+/// using the JDK's `keytool`.
 public final class Certificates {
 
     private static final String PASSWORD = "secret";
@@ -38,9 +38,9 @@ public final class Certificates {
         this.folder = folder;
     }
 
-    /// A new authority.
+    /// Creates a CA.
     ///
-    /// @param folder of its own; made if it doesn't exist
+    /// @param folder a directory for this CA alone; created if missing
     public static Certificates authority(Path folder) throws IOException, InterruptedException {
         Certificates made = new Certificates(Files.createDirectories(folder));
         made.keytool("ca", "-keyalg", "EC", "-ext", "bc:c");
@@ -48,15 +48,15 @@ public final class Certificates {
         return made;
     }
 
-    /// The authority's own certificate.
+    /// Returns the CA certificate.
     public Path ca() {
         return folder.resolve("ca.crt");
     }
 
-    /// What a server or client shows.
+    /// A server or client certificate.
     ///
-    /// @param key in PKCS#8, not encrypted
-    /// @param both certificate and key in one file
+    /// @param key the unencrypted private key in PKCS#8
+    /// @param both the certificate and key in one file
     public record Signed(Path certificate, Path key, Path both) {}
 
     /// Signs a certificate that is valid now, with an elliptic-curve key.
@@ -72,7 +72,7 @@ public final class Certificates {
         return signed(name, "-keyalg", "RSA", "-ext", "san=ip:" + address);
     }
 
-    /// Signs a certificate whose time is over.
+    /// Signs a certificate that has already expired.
     public Signed signExpired(String name) throws IOException, InterruptedException {
         return signed(name, "-keyalg", "EC", "-startdate", "-20d");
     }
@@ -88,7 +88,8 @@ public final class Certificates {
                 Files.writeString(folder.resolve(name + ".pem"), certificate(name) + key));
     }
 
-    /// The RSA key of a certificate that was signed, in the form that OpenSSL wrote before PKCS#8.
+    /// Writes the RSA key of a signed certificate in OpenSSL's traditional format, which predates
+    /// PKCS#8.
     public Path oldRsaKey(String name) throws IOException {
         byte[] pkcs8 = key(name);
         return Files.writeString(
@@ -96,7 +97,7 @@ public final class Certificates {
                 pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, RSA_HEADER_BYTES, pkcs8.length)));
     }
 
-    /// The key of a certificate that was signed, encrypted with a password, in PKCS#8.
+    /// Writes the key of a signed certificate in PKCS#8, encrypted with a password.
     public Path encryptedKey(String name, String password) throws IOException {
         try {
             PBEParameterSpec salted = new PBEParameterSpec(new byte[16], 1000);

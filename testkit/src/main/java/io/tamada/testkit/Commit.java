@@ -7,13 +7,13 @@ import io.tamada.ha.model.Timeline;
 /// A transaction that a client committed on a simulated server.
 public final class Commit {
 
-    /// What the client knows.
+    /// The state of the commit as seen by the client.
     public enum State {
-        /// It waits for its answer.
+        /// The client is waiting for the result.
         PENDING,
-        /// It was told that the transaction is safe.
+        /// The server acknowledged the commit.
         ACKNOWLEDGED,
-        /// Its connection broke: it doesn't know.
+        /// The connection broke, so the result is unknown.
         BROKEN
     }
 
@@ -38,7 +38,7 @@ public final class Commit {
         return branch.timeline();
     }
 
-    /// Where its record ends.
+    /// Returns the end LSN of the commit record.
     public Lsn position() {
         return position;
     }
@@ -51,13 +51,12 @@ public final class Commit {
         return state == State.ACKNOWLEDGED;
     }
 
-    /// The reading of the elapsed clock when the client was answered; meaningful only for an
-    /// acknowledged one.
+    /// Returns the monotonic time of the acknowledgment. Valid only for an acknowledged commit.
     public long acknowledgedAtNanos() {
         return acknowledgedAtNanos;
     }
 
-    /// True when a log has it.
+    /// True if the WAL contains this commit.
     public boolean isIn(Wal wal) {
         return wal.contains(branch, position);
     }

@@ -58,14 +58,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// What every [DistributedConfigStore] has to do. A backend's test extends it and supplies a
-/// [DcsHarness].
+/// The contract tests for every [DistributedConfigStore]. A backend's test extends this class and
+/// supplies a [DcsHarness].
 ///
-/// Most of the time goes by in waiting for leases to end. Tests that do may wait side by side,
-/// where JUnit is told to (`junit.jupiter.execution.parallel.enabled`): each has a cluster of its
-/// own.
+/// Most of the run time is spent waiting for leases to expire. Each test has its own cluster, so
+/// those tests run concurrently if `junit.jupiter.execution.parallel.enabled` is set.
 ///
-/// No test is overridden: where stores may differ, the difference is a value in [DcsCapabilities].
+/// Tests are never overridden. Permitted differences between backends are declared in
+/// [DcsCapabilities].
 public abstract class DcsContract {
 
     private static final MemberName A = MemberName.of("a");
@@ -79,7 +79,7 @@ public abstract class DcsContract {
     /// For subclasses.
     protected DcsContract() {}
 
-    /// A cluster without any key.
+    /// Creates a harness with an empty cluster.
     protected abstract DcsHarness newHarness() throws Exception;
 
     @BeforeEach
@@ -157,7 +157,7 @@ public abstract class DcsContract {
         return switch (store.read(by())) {
             case ReadResult.Seen(ClusterView view) -> view;
             case ReadResult.Unknown(String problem) ->
-                    throw new AssertionError("can't read: " + problem);
+                    throw new AssertionError("cannot read the DCS: " + problem);
         };
     }
 
@@ -228,7 +228,7 @@ public abstract class DcsContract {
             }
             harness().pass(brief().dividedBy(10));
         }
-        throw new AssertionError("time went by in vain until " + what);
+        throw new AssertionError("timed out waiting until " + what);
     }
 
     @Test
@@ -527,7 +527,7 @@ public abstract class DcsContract {
             DistributedConfigStore store = open(A, brief());
             DistributedConfigStore other = open(B);
             LeaseGrant lost = granted(acquire(store, A, brief()));
-            passUntil("the lease has run out", () -> view(other).leader().isFree());
+            passUntil("the lease has expired", () -> view(other).leader().isFree());
             LeaseGrant won = granted(acquire(other, B));
             refused(renew(store, lost, brief()));
             refused(acquire(store, A, brief()));
@@ -542,7 +542,7 @@ public abstract class DcsContract {
             DistributedConfigStore store = open(A, brief());
             DistributedConfigStore other = open(B);
             LeaseGrant lost = granted(acquire(store, A, brief()));
-            passUntil("the lease has run out", () -> view(other).leader().isFree());
+            passUntil("the lease has expired", () -> view(other).leader().isFree());
             refused(renew(store, lost, brief()));
             assertThat(view(other).leader().isFree()).isTrue();
             granted(acquire(store, A, brief()));
@@ -641,7 +641,7 @@ public abstract class DcsContract {
             DistributedConfigStore other = open(B);
             write(store, member(A));
             LeaseGrant lost = granted(acquire(store, A, brief()));
-            passUntil("the lease has run out", () -> view(other).leader().isFree());
+            passUntil("the lease has expired", () -> view(other).leader().isFree());
             Deadline expiry = expiryOf(brief());
             write(store, member(A));
             assertMemberUntil(expiry, other);
@@ -671,7 +671,7 @@ public abstract class DcsContract {
             Deadline third = expiryOf(brief());
             renewBefore(second, store, renewed, brief());
             assertRefusedUntil(third, other);
-            passUntil("the shorter lease has run out", () -> view(other).leader().isFree());
+            passUntil("the shorter lease has expired", () -> view(other).leader().isFree());
         }
     }
 
@@ -696,7 +696,7 @@ public abstract class DcsContract {
             Subscription watch = store.watch(heard::add);
             AtomicLong changes = new AtomicLong();
             Eventually.await(
-                    "a change of the configuration is heard",
+                    "a configuration change is reported",
                     () -> {
                         write(store, config(changes.incrementAndGet()));
                         harness().pass(brief().dividedBy(20));
@@ -719,7 +719,7 @@ public abstract class DcsContract {
             watch.close();
         }
 
-        /// A hint may be about the lease's beginning.
+        /// A hint may refer to the acquisition of the lease rather than its expiry.
         @Test
         @Execution(ExecutionMode.CONCURRENT)
         void a_lease_that_runs_out_wakes_the_others() throws InterruptedException {
@@ -814,7 +814,7 @@ public abstract class DcsContract {
             view(store);
             store.close();
             Eventually.await(
-                    "the threads of a closed store are gone",
+                    "the threads of a closed DCS client have exited",
                     () -> {
                         List<String> left =
                                 Thread.getAllStackTraces().keySet().stream()
@@ -836,7 +836,8 @@ public abstract class DcsContract {
         @BeforeEach
         void the_store_can_be_silenced() {
             Assumptions.assumeTrue(
-                    harness().canBeSilenced(), "this store's servers can't be made to be silent");
+                    harness().canBeSilenced(),
+                    "this backend's servers cannot be made unresponsive");
         }
 
         @Test
@@ -873,7 +874,7 @@ public abstract class DcsContract {
                     .isInstanceOf(LeaseResult.Unknown.class);
             harness().silence(false);
             Eventually.await(
-                    "the store answers again",
+                    "the DCS responds again",
                     () -> acquire(store, A) instanceof LeaseResult.Granted);
         }
 
@@ -886,7 +887,7 @@ public abstract class DcsContract {
             view(reader);
             harness().silence(true);
             Eventually.await(
-                    "nothing is known any more",
+                    "the cached state is invalidated",
                     () -> reader.readRecent(shortly()) instanceof ReadResult.Unknown);
             harness().silence(false);
         }
@@ -899,7 +900,7 @@ public abstract class DcsContract {
             assertThat(store.read(shortly())).isInstanceOf(ReadResult.Unknown.class);
             harness().silence(false);
             Eventually.await(
-                    "the store answers again", () -> store.read(by()) instanceof ReadResult.Seen);
+                    "the DCS responds again", () -> store.read(by()) instanceof ReadResult.Seen);
             write(store, config(2L));
             assertThat(Objects.requireNonNull(view(store).config()).value())
                     .isEqualTo(config(2L).document());
@@ -978,7 +979,7 @@ public abstract class DcsContract {
                 });
             }
             passUntil(
-                    "somebody else has won",
+                    "another member has acquired the lease",
                     () -> {
                         together(all);
                         return winners.get() > 0;

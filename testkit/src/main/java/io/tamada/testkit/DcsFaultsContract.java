@@ -35,11 +35,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/// What every [DistributedConfigStore] has to withstand that lives in servers of its own: what
-/// fails around it, on real servers.
+/// Fault tests for every [DistributedConfigStore] with external servers, run against real servers.
 ///
-/// No answer is wrong, no write takes effect after its caller was told that it did not, and what
-/// was told to be unknown keeps to its guard.
+/// They verify that no result is wrong, that a refused write never takes effect, and that a write
+/// with an unknown outcome still respects its precondition.
 public abstract class DcsFaultsContract {
 
     protected static final TimeSource TIME = new SystemTime();
@@ -60,25 +59,25 @@ public abstract class DcsFaultsContract {
     /// For subclasses.
     protected DcsFaultsContract() {}
 
-    /// A server by itself that grants leases of two seconds; not started.
+    /// Creates a single server that grants two-second leases, without starting it.
     protected abstract ServerProcess single(Path own) throws Exception;
 
-    /// Three servers that form a cluster, none of them started.
+    /// Creates a cluster of three servers, without starting them.
     protected abstract List<? extends ServerProcess> three(Path own) throws Exception;
 
-    /// Opens the store of one cluster, always the same.
+    /// Opens a DCS client, always for the same cluster.
     ///
-    /// @param ports of the servers that it knows, on the loopback address; a store that knows one
-    ///   at a time takes the first
+    /// @param ports the server ports on the loopback address; a backend that supports only one
+    ///   server uses the first
     protected abstract DistributedConfigStore open(
             MemberName member, Duration ttl, List<Integer> ports);
 
-    /// How many connections a store keeps.
+    /// Returns the number of connections that a client keeps open.
     protected int connections() {
         return 1;
     }
 
-    /// Whether each renewal makes a connection of its own.
+    /// Whether each renewal opens a new connection.
     protected boolean connectsToRenew() {
         return false;
     }
@@ -90,13 +89,13 @@ public abstract class DcsFaultsContract {
         }
     }
 
-    /// Closes it after the test.
+    /// Registers a resource to be closed after the test.
     protected final <T extends AutoCloseable> T closing(T resource) {
         opened.add(resource);
         return resource;
     }
 
-    /// A folder for this test.
+    /// Returns the temporary directory of this test.
     protected final Path folder() {
         return Objects.requireNonNull(folder);
     }
@@ -105,7 +104,7 @@ public abstract class DcsFaultsContract {
         return closing(single(folder())).start().serving();
     }
 
-    /// Three servers that serve.
+    /// Starts three servers and waits until they are ready.
     protected final List<? extends ServerProcess> servers() throws Exception {
         List<? extends ServerProcess> servers = three(folder());
         servers.forEach(this::closing);
@@ -126,15 +125,15 @@ public abstract class DcsFaultsContract {
         return Deadline.after(TIME, Duration.ofMillis(500));
     }
 
-    /// A member with the lease.
+    /// A member that holds the leader lease.
     protected static final class Leader {
         private final DistributedConfigStore store;
         private final Duration ttl;
         private LeaseGrant lease;
 
-        /// Takes the lease, which must be free.
+        /// Acquires the lease, which must be free.
         ///
-        /// @param store of this member
+        /// @param store this member's DCS client
         public Leader(DistributedConfigStore store, MemberName self, Duration ttl)
                 throws InterruptedException {
             this.store = store;
@@ -186,7 +185,7 @@ public abstract class DcsFaultsContract {
         if (store.read(soon()) instanceof ReadResult.Seen(ClusterView view)) {
             return view;
         }
-        throw new AssertionError("nothing was read");
+        throw new AssertionError("cannot read the DCS");
     }
 
     private static @Nullable Object value(DistributedConfigStore store)
@@ -226,14 +225,14 @@ public abstract class DcsFaultsContract {
         server.freeze(false);
         // What arrives late can prolong the lease, or take it for the other, but not for ever.
         Eventually.await(
-                "the other leads",
+                "the other member is the leader",
                 () -> acquire(other, B, LONG, soon()) instanceof LeaseResult.Granted);
         assertThat(leader.renew(soon())).isInstanceOf(LeaseResult.Refused.class);
         assertThat(view(other).leader().isHeldBy(B)).isTrue();
         assertThat(value(other)).isEqualTo("kept");
     }
 
-    /// A client library that resends the write finds its own first copy in the way.
+    /// A client library that resends the write conflicts with its own first copy.
     @Test
     @Tag("full")
     void a_write_whose_answer_is_dropped_is_not_called_refused() throws Exception {
@@ -298,7 +297,7 @@ public abstract class DcsFaultsContract {
         List<? extends ServerProcess> servers = servers();
         ServerProcess first =
                 Eventually.value(
-                        "a server leads",
+                        "a server is the leader",
                         Eventually.LIMIT,
                         () ->
                                 servers.stream()
@@ -311,8 +310,8 @@ public abstract class DcsFaultsContract {
         Leader leader = leader(LONG, ports);
         first.kill();
         Eventually.await("the lease is renewed", () -> leader.renews(soon()));
-        Eventually.await("the store reads", () -> leader.reads(soon()));
-        Eventually.await("the store writes", () -> leader.writes(soon()));
+        Eventually.await("a DCS read succeeds", () -> leader.reads(soon()));
+        Eventually.await("a DCS write succeeds", () -> leader.writes(soon()));
         assertThat(view(leader.store).leader().isHeldBy(A)).isTrue();
     }
 

@@ -7,52 +7,53 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What [DcsContract] needs of a backend: one cluster without any key, made anew for every test.
+/// The fixture that [DcsContract] needs from a backend: one empty cluster, created for each test.
 public interface DcsHarness extends AutoCloseable {
 
-    /// What the backend is expected to claim.
+    /// Returns the capabilities that the backend is expected to report.
     DcsCapabilities capabilities();
 
-    /// Opens a store of this cluster, with a connection of its own. The contract closes it.
+    /// Opens a DCS client for this cluster with its own connection. The contract closes it.
     ///
-    /// @param member who opens it; null for a tool
-    /// @param ttl of its first session
+    /// @param member the local member; null for a tool
+    /// @param ttl the TTL of its first session
     DistributedConfigStore open(@Nullable MemberName member, Duration ttl);
 
     /// The clock that deadlines and sessions are measured by.
     TimeSource time();
 
-    /// Lets so much time go by: moves a manual clock, or sleeps.
+    /// Lets this much time pass, by advancing a manual clock or by sleeping.
     void pass(Duration duration) throws InterruptedException;
 
-    /// Stops the servers from answering, or lets them answer again, for instance by SIGSTOP and
-    /// SIGCONT. Keys are kept. Asked for only where [#canBeSilenced].
+    /// Suspends or resumes the servers, for example with SIGSTOP and SIGCONT. Keys are kept. Called
+    /// only if [#canBeSilenced].
     void silence(boolean silent);
 
-    /// Whether [#silence] can be had.
+    /// Whether [#silence] is supported.
     default boolean canBeSilenced() {
         return true;
     }
 
-    /// The ttl that most tests ask for: short, but not so short that a slow machine loses leases.
+    /// Returns the TTL for most tests: short, but long enough that a slow host does not lose
+    /// leases.
     default Duration ttl() {
         Duration shortest = capabilities().shortestTtl();
         Duration wanted = Duration.ofSeconds(3);
         return shortest.compareTo(wanted) > 0 ? shortest : wanted;
     }
 
-    /// How long a call may take while the store answers.
+    /// Returns the timeout of a call while the DCS is reachable.
     default Duration patience() {
         return Eventually.scaled(Duration.ofSeconds(20));
     }
 
-    /// How often concurrent tests repeat.
+    /// Returns the number of rounds in concurrency tests.
     default int fuzzRounds() {
         return 20;
     }
 
-    /// True for a thread that a client library keeps for all of its clients, and that closing a
-    /// store needn't end. The standard names those that carry virtual threads.
+    /// True for a thread that a client library shares between its clients, and that may outlive a
+    /// closed client. The default implementation matches the carrier threads of virtual threads.
     default boolean isShared(Thread thread) {
         String name = thread.getName();
         return name.startsWith("ForkJoinPool")
@@ -60,7 +61,7 @@ public interface DcsHarness extends AutoCloseable {
                 || name.contains("VirtualThread");
     }
 
-    /// Ends the servers and removes what they wrote.
+    /// Stops the servers and removes their data.
     @Override
     void close();
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/// [DcsContract] on one real server that all tests share: each has a cluster of its own there.
+/// Runs [DcsContract] on one real server that all tests share. Each test uses its own cluster.
 public abstract class DcsServerContract extends DcsContract {
 
     private static final TimeSource TIME = new SystemTime();
@@ -36,7 +36,7 @@ public abstract class DcsServerContract extends DcsContract {
             this.folder = folder;
         }
 
-        /// Started by whoever needs it first.
+        /// Starts the server on first use.
         synchronized ServerProcess server(DcsServerContract test) throws Exception {
             ServerProcess running = server;
             if (running == null) {
@@ -62,19 +62,19 @@ public abstract class DcsServerContract extends DcsContract {
     /// For subclasses.
     protected DcsServerContract() {}
 
-    /// A server that grants leases of two seconds; not started.
+    /// Creates a server that grants two-second leases, without starting it.
     protected abstract ServerProcess server(Path folder) throws Exception;
 
-    /// What the store is expected to claim.
+    /// Returns the capabilities that the backend is expected to report.
     protected abstract DcsCapabilities capabilities();
 
-    /// Opens a store of the cluster at these paths.
+    /// Opens a DCS client for the cluster at these paths.
     ///
-    /// @param port of the server, on the loopback address
+    /// @param port the server port on the loopback address
     protected abstract DistributedConfigStore open(
             int port, KeyPaths paths, @Nullable MemberName member, Duration ttl);
 
-    /// Whether the client library keeps a thread for all of its clients.
+    /// Whether the client library shares this thread between its clients.
     protected boolean isShared(Thread thread) {
         return false;
     }
@@ -131,7 +131,7 @@ public abstract class DcsServerContract extends DcsContract {
             running.freeze(silent);
         }
 
-        /// The server grants it, whatever the store claims of others.
+        /// The test server grants this TTL, regardless of the minimum that the backend reports.
         @Override
         public Duration ttl() {
             return Duration.ofSeconds(3);

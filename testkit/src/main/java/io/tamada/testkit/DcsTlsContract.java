@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a backend owes when its server requires client certificates: it names a TLS failure as
+/// The contract for a backend whose server requires client certificates: it reports TLS failures as
 /// such, and uses renewed files without being reopened.
 public abstract class DcsTlsContract {
 
@@ -64,7 +64,7 @@ public abstract class DcsTlsContract {
 
     private static void awaitProblem(DistributedConfigStore store, String expected) {
         Eventually.await(
-                "the problem is named: " + expected,
+                "the problem is reported: " + expected,
                 () -> {
                     assertThat(read(store))
                             .isInstanceOfSatisfying(

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// Waits, in real time, for what is to become true: the only wait in tests of real things.
+/// Waits in real time for a condition. Tests with real processes use no other way to wait.
 ///
-/// All limits are multiplied by the system property `tamada.test.patience` (1 by default), for slow
-/// machines. A limit only decides when to give up, so a generous one costs nothing.
+/// All timeouts are multiplied by the system property `tamada.test.patience` (default 1), for slow
+/// hosts. A timeout only determines when to give up, so a generous one costs nothing.
 public final class Eventually {
 
-    /// How long [#await] waits.
+    /// The default timeout of [#await].
     public static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final double PATIENCE =
@@ -24,34 +24,34 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /// A condition that may throw: that counts as not yet.
+    /// A condition to wait for. An exception is treated as not yet true.
     @FunctionalInterface
     public interface Condition {
         boolean holds() throws Exception;
     }
 
-    /// A duration, multiplied by the patience of this run.
+    /// Multiplies a duration by the timeout factor of this run.
     public static Duration scaled(Duration duration) {
         return Duration.ofNanos((long) (duration.toNanos() * PATIENCE));
     }
 
     /// Waits until the condition holds.
     ///
-    /// @param what completes the sentence "waited in vain until …"
-    /// @throws AssertionError when it doesn't hold in time, with what it threw last
+    /// @param what completes the sentence "timed out waiting until …"
+    /// @throws AssertionError on timeout, with the condition's last exception as its cause
     public static void await(String what, Condition condition) {
         await(what, LIMIT, condition);
     }
 
-    /// As [#await(String,Condition)], with a limit of its own.
+    /// Like [#await(String,Condition)], with a custom timeout.
     public static void await(String what, Duration limit, Condition condition) {
         Object _ = value(what, limit, () -> condition.holds() ? Boolean.TRUE : null);
     }
 
-    /// Looks again and again, for so long, whether a condition still holds.
+    /// Checks repeatedly that a condition holds for the given time.
     ///
     /// @param what completes the sentence "no longer true: …"
-    /// @throws AssertionError as soon as it doesn't hold
+    /// @throws AssertionError as soon as the condition is false
     public static void holdsFor(String what, Duration time, Condition condition) {
         long until = System.nanoTime() + time.toNanos();
         boolean held =
@@ -68,8 +68,8 @@ public final class Eventually {
         }
     }
 
-    /// Waits until there is a value, and returns it. The last look begins after the limit: a
-    /// machine that stood still meanwhile is no reason to give up.
+    /// Waits for a non-null value and returns it. The last attempt starts after the timeout, so a
+    /// stalled host does not cause a failure.
     public static <T> T value(String what, Duration limit, Callable<@Nullable T> source) {
         return value(what, limit, LATE_STEP_MAX_MILLIS, source);
     }
@@ -91,7 +91,7 @@ public final class Eventually {
                 problem = e;
             }
             if (isLast) {
-                throw new AssertionError("waited in vain until " + what, problem);
+                throw new AssertionError("timed out waiting until " + what, problem);
             }
             try {
                 // The longer it takes, the less does another moment matter.

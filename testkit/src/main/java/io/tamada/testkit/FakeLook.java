@@ -53,7 +53,7 @@ final class FakeLook {
                 data == null ? null : data.control(),
                 !server.recovery,
                 Duration.ofNanos(now - server.deafSince),
-                "the server does not answer");
+                "the server does not respond");
     }
 
     private static LocalPostgres primary(FakeServer server, FakeData data) {

@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated PostgreSQL server in a [FakeReplication] world. Made by [FakeReplication#server].
+/// A simulated PostgreSQL server in a [FakeReplication], created by [FakeReplication#server].
 ///
-/// It has what failover is about: a system identifier, timelines that fork, positions, streaming
-/// that lags, commits that wait for synchronous standbys, clean and unclean ends, and long tasks
-/// that take simulated time. It lives on when its control is closed, as a server does when its
-/// agent ends: [#reopened] gives the next agent a control.
+/// It models what matters for failover: a system identifier, forking timelines, WAL positions,
+/// replication lag, commits that wait for synchronous standbys, clean and unclean shutdowns, and
+/// long tasks that take simulated time. The server keeps running when this control is closed, as a
+/// real one does when its agent exits. [#reopened] returns a control for the next agent.
 public final class FakePostgres implements PostgresControl {
 
     private static final Duration CHECKPOINT = Duration.ofMillis(200);
@@ -44,7 +44,7 @@ public final class FakePostgres implements PostgresControl {
         this.tasks = new FakeTasks(world, server, waiter);
     }
 
-    /// Another control of the same server, for an agent that starts again.
+    /// Returns a new control for the same server, for a restarted agent.
     public FakePostgres reopened() {
         return new FakePostgres(world, server, waiter, work);
     }
@@ -69,7 +69,7 @@ public final class FakePostgres implements PostgresControl {
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         if (world.perform(this::answersNothing)) {
             waiter.pause(by.atNanos());
-            return new OrderResult.Failed("the server does not answer");
+            return new OrderResult.Failed("the server does not respond");
         }
         return switch (order) {
             case PostgresOrder.Configure _,
@@ -99,7 +99,7 @@ public final class FakePostgres implements PostgresControl {
     private OrderResult whileUp(boolean suitable, Runnable work) {
         return world.perform(() -> {
             if (!suitable || server.stage != FakeServer.Stage.UP) {
-                return new OrderResult.Failed("no suitable server runs");
+                return new OrderResult.Failed("no suitable server is running");
             }
             work.run();
             return OrderResult.DONE;
@@ -133,7 +133,7 @@ public final class FakePostgres implements PostgresControl {
         Divergence answer = world.perform(() -> compared(world.find(source)));
         if (answer == null) {
             waiter.pause(by.atNanos());
-            return new Divergence.Undecided("the source can't be reached");
+            return new Divergence.Undecided("the source is unreachable");
         }
         return answer;
     }
@@ -141,7 +141,7 @@ public final class FakePostgres implements PostgresControl {
     /// Null when there is nobody to answer.
     private @Nullable Divergence compared(@Nullable FakeServer source) {
         if (source == null || server.data == null) {
-            return new Divergence.Undecided("there is no such source, or no local data");
+            return new Divergence.Undecided("the source or the local data does not exist");
         }
         if (source.stage != FakeServer.Stage.UP && world.linked(source, server)) {
             return new Divergence.Undecided("the source refuses connections");
@@ -158,12 +158,12 @@ public final class FakePostgres implements PostgresControl {
         Wal common = server.wal().common(source.wal());
         return new Divergence.Diverged(
                 common == null
-                        ? "the source is of another cluster"
+                        ? "the source belongs to another cluster"
                         : "local "
                                 + server.wal().end()
                                 + " on "
                                 + server.wal().branch()
-                                + " has more than what is common up to "
+                                + " is past the common WAL, which ends at "
                                 + common.end());
     }
 
@@ -199,7 +199,7 @@ public final class FakePostgres implements PostgresControl {
         return server.name();
     }
 
-    /// Makes a new cluster here and starts it, at once.
+    /// Initializes a new cluster and starts it, without simulated delay.
     public void seedPrimary() {
         world.perform(() -> {
             server.data = new FakeData(world.newCluster(), world.newWal());
@@ -209,7 +209,7 @@ public final class FakePostgres implements PostgresControl {
         world.tick();
     }
 
-    /// Copies the data of a running primary and starts as its standby, at once.
+    /// Copies the data of a running primary and starts as its standby, without simulated delay.
     public void seedStandbyOf(FakePostgres primary) {
         world.perform(() -> {
             FakeData copy = FakeData.copyOf(primary.server.dataThere());
@@ -224,15 +224,15 @@ public final class FakePostgres implements PostgresControl {
         world.tick();
     }
 
-    /// A client commits.
+    /// Commits a client transaction.
     ///
-    /// @return null when the server takes no writes; else look again later whether it was
-    ///   acknowledged
+    /// @return null if the server accepts no writes; otherwise the commit, which may be
+    ///   acknowledged later
     public @Nullable Commit commit() {
         return world.perform(server::commit);
     }
 
-    /// The process dies, as from `kill -9` or a lost host.
+    /// Crashes the server, as `kill -9` or a host failure does.
     public void crash() {
         world.perform(() -> {
             server.crash();
@@ -240,8 +240,8 @@ public final class FakePostgres implements PostgresControl {
         });
     }
 
-    /// All of its processes stand still: they answer nobody, send nothing, die only by force.
-    /// Commits in between are acknowledged when it thaws.
+    /// Freezes or resumes all server processes. A frozen server does not respond or send, and stops
+    /// only if killed. Commits made in the meantime are acknowledged when it resumes.
     public void freeze(boolean value) {
         world.perform(() -> {
             server.frozen = value && server.stage != FakeServer.Stage.DOWN;
@@ -251,7 +251,7 @@ public final class FakePostgres implements PostgresControl {
         });
     }
 
-    /// It doesn't answer its agent, though clients go on.
+    /// Makes the server ignore its agent, while clients continue to work.
     public void deafen(boolean value) {
         world.perform(() -> {
             server.deaf = value && server.stage != FakeServer.Stage.DOWN;
@@ -260,17 +260,17 @@ public final class FakePostgres implements PostgresControl {
         });
     }
 
-    /// Replay stands still; WAL still arrives.
+    /// Pauses replay. WAL is still received.
     public void pauseReplay() {
         world.perform(() -> server.replayPaused = true);
     }
 
-    /// Whether `pg_rewind` works on its data.
+    /// Sets whether `pg_rewind` works on its data.
     public void rewindable(boolean value) {
         world.perform(() -> server.dataThere().rewindable = value);
     }
 
-    /// The server is gone and its disk is empty.
+    /// Crashes the server and erases its data.
     public void wipe() {
         world.perform(() -> {
             server.crash();
@@ -286,7 +286,7 @@ public final class FakePostgres implements PostgresControl {
         return world.perform(server::isWritable);
     }
 
-    /// True while a postmaster lives.
+    /// True while a postmaster is running.
     public boolean isUp() {
         return world.perform(() -> server.stage != FakeServer.Stage.DOWN);
     }
@@ -296,7 +296,7 @@ public final class FakePostgres implements PostgresControl {
         return world.perform(() -> server.receiver() != null);
     }
 
-    /// Its log; null without data.
+    /// Returns the server's WAL, or null if it has no data.
     public @Nullable Wal wal() {
         return world.perform(() -> server.data == null ? null : server.wal());
     }

@@ -18,12 +18,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The world that [FakePostgres] servers share: who streams from whom, and what clients were told.
+/// The simulated environment that [FakePostgres] servers share: replication connections and client
+/// commits.
 ///
-/// What takes time is an event with a moment. No thread serves them: whoever uses a server, or
-/// moves the clock and then calls [#tick], finds done what was due. A simulation asks
-/// [#nextDueNanos] how far it may move the clock. Thread-safe, never blocks, deterministic when its
-/// callers are.
+/// Anything that takes time is a scheduled event. There is no background thread: due events run
+/// when a server is used or [#tick] is called. [#nextDueNanos] gives a simulation the time of the
+/// next event. Thread-safe, non-blocking, and deterministic if its callers are.
 public final class FakeReplication {
 
     private record Event(long atNanos, long order, Runnable action) {}
@@ -45,61 +45,62 @@ public final class FakeReplication {
     private long clusters;
     private long now;
 
-    /// A world without servers, whose network is perfect.
+    /// Creates an environment without servers and with a fault-free network.
     public FakeReplication(TimeSource time) {
         this.time = time;
         this.now = time.nanos();
     }
 
-    /// Which server can reach which, asked whenever something is sent; both directions are asked.
-    /// Must not call back.
+    /// Sets which servers can reach each other. The predicate is evaluated in both directions for
+    /// every transmission, and must not call back into this object.
     public synchronized FakeReplication network(BiPredicate<MemberName, MemberName> canReach) {
         reachable = canReach;
         return this;
     }
 
-    /// How long WAL travels to a standby, and its confirmation back.
+    /// Sets the one-way delay for WAL and for its acknowledgment.
     public synchronized FakeReplication delay(Duration oneWay) {
         delay = oneWay;
         return this;
     }
 
-    /// After how long without contact a streaming connection is given up (`wal_sender_timeout`).
+    /// Sets the timeout after which a replication connection without contact is closed
+    /// (`wal_sender_timeout`).
     public synchronized FakeReplication timeout(Duration value) {
         timeout = value;
         return this;
     }
 
-    /// How long a standby waits before it tries to connect again (`wal_retrieve_retry_interval`).
+    /// Sets how long a standby waits before it reconnects (`wal_retrieve_retry_interval`).
     public synchronized FakeReplication reconnect(Duration value) {
         reconnect = value;
         return this;
     }
 
-    /// A new server without data.
+    /// Creates a server without data.
     ///
     /// @param waiter how its tasks wait
     public FakePostgres server(MemberName name, Waiter waiter) {
         return server(name, waiter, FakeWork.usual());
     }
 
-    /// A new server without data.
+    /// Creates a server without data.
     ///
-    /// @param work how its tasks go
+    /// @param work determines the duration and outcome of its tasks
     public synchronized FakePostgres server(MemberName name, Waiter waiter, FakeWork work) {
         FakeServer server = new FakeServer(this, name);
         if (servers.putIfAbsent(name, server) != null) {
-            throw new IllegalArgumentException("there is a server named " + name + " already");
+            throw new IllegalArgumentException("a server named " + name + " already exists");
         }
         return new FakePostgres(this, server, waiter, work);
     }
 
-    /// Does what is due by now.
+    /// Runs the events that are due.
     public void tick() {
         perform(() -> true);
     }
 
-    /// The reading of the clock at which [#tick] will next have something to do.
+    /// Returns the clock reading at which the next event is due.
     public synchronized OptionalLong nextDueNanos() {
         Event next = events.peek();
         return next == null ? OptionalLong.empty() : OptionalLong.of(next.atNanos());
@@ -110,17 +111,17 @@ public final class FakeReplication {
         return List.copyOf(commits);
     }
 
-    /// Commits that a client was told are safe and that this log doesn't have.
+    /// Returns the acknowledged commits that this WAL does not contain.
     public synchronized List<Commit> lostBy(Wal wal) {
         return commits.stream().filter(c -> c.isAcknowledged() && !c.isIn(wal)).toList();
     }
 
-    /// Drops what is known of commits so far, so that long runs need no more memory.
+    /// Discards completed commits, to limit the memory use of long runs.
     public synchronized void forgetCommits() {
         commits.removeIf(c -> c.state() != Commit.State.PENDING);
     }
 
-    /// Runs something after all that was due, then tells those who listen.
+    /// Runs the due events and then the action, and notifies the listeners.
     <R> R perform(Supplier<R> action) {
         R result;
         List<Runnable> notices;

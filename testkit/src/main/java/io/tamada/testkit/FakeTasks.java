@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class FakeTasks {
 
     private static final Duration CHECKPOINT = Duration.ofMillis(200);
-    private static final String NO_SOURCE = "the source of the copy is gone or can't be reached";
+    private static final String NO_SOURCE =
+            "the source of the copy does not exist or is unreachable";
 
     private final FakeReplication world;
     private final FakeServer server;
@@ -95,7 +96,7 @@ final class FakeTasks {
             throws InterruptedException {
         progress.state(PostgresState.CREATING_REPLICA);
         if (look(() -> server.stage != Stage.DOWN)) {
-            return failed("a server runs on the data directory");
+            return failed("a server is running on the data directory");
         }
         if (look(() -> source(upstream) == null)) {
             return failed(NO_SOURCE);
@@ -150,7 +151,7 @@ final class FakeTasks {
         if (data == null) {
             return "there is no data";
         }
-        return server.stage != Stage.DOWN ? "a server runs already" : data.broken;
+        return server.stage != Stage.DOWN ? "a server is already running" : data.broken;
     }
 
     private TaskResult started(Duration timeout, TaskProgress progress)
@@ -163,7 +164,7 @@ final class FakeTasks {
         }
         boolean up = look(() -> server.stage == Stage.UP);
         progress.state(up ? PostgresState.RUNNING : PostgresState.START_FAILED);
-        return up ? TaskResult.success() : failed("the server ended while it started");
+        return up ? TaskResult.success() : failed("the server exited during startup");
     }
 
     private TaskResult stop(
@@ -227,14 +228,14 @@ final class FakeTasks {
         long epoch = look(() -> server.epoch);
         pause(course.takes());
         if (!task.lease().isHeldNow()) {
-            return failed("the lease ran out before the promotion");
+            return failed("the lease expired before the promotion");
         }
         return world.perform(() -> {
             if (server.epoch != epoch
                     || server.stage != Stage.UP
                     || !server.recovery
                     || server.frozen) {
-                return failed("no standby runs here");
+                return failed("no standby is running");
             }
             server.promote();
             server.checkpointAfter(CHECKPOINT);
@@ -249,15 +250,16 @@ final class FakeTasks {
             return new TaskResult.Failed(obstacle, false);
         }
         if (look(() -> source(upstream) == null)) {
-            return failed("the source of the rewind can't be reached");
+            return failed("the source of the rewind is unreachable");
         }
         // From here on the directory is neither what it was nor what it will be.
-        world.perform(() -> server.dataThere().broken = "a rewind was begun and not finished");
+        world.perform(() -> server.dataThere().broken = "a rewind was started but not finished");
         pause(course.takes());
         return world.perform(() -> {
             FakeServer source = source(upstream);
             if (source == null || source.wal().common(server.wal()) == null) {
-                return failed("the source of the rewind is gone, or is of another cluster");
+                return failed(
+                        "the source of the rewind does not exist or belongs to another cluster");
             }
             FakeData copy = FakeData.copyOf(source.dataThere());
             copy.standbySignal = true;
@@ -286,7 +288,7 @@ final class FakeTasks {
         return world.perform(() -> {
             FakeData data = server.data;
             if (data == null || server.stage != Stage.DOWN || data.broken != null) {
-                return failed("there is no data of a stopped server");
+                return failed("recovery needs the intact data of a stopped server");
             }
             data.shutDownAsPrimary();
             data.state = ControlData.State.SHUT_DOWN;

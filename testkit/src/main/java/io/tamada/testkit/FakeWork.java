@@ -4,14 +4,16 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How the long tasks of a [FakePostgres] go: asked once at the start of each.
+/// Determines the duration and outcome of the long tasks of a [FakePostgres]. Called once at the
+/// start of each task.
 @FunctionalInterface
 public interface FakeWork {
 
-    /// @param takes how long it takes in simulated time, also until it fails
-    /// @param failure a sentence when it is to fail; null when it goes as the simulated world lets
-    ///   it
-    /// @param retry what a failure says about trying again
+    /// The duration and outcome of one task.
+    ///
+    /// @param takes the simulated time until it completes or fails
+    /// @param failure the error message if it must fail; null to let the simulated state decide
+    /// @param retry whether a failure is reported as retryable
     record Course(Duration takes, @Nullable String failure, boolean retry) {
 
         public static Course of(Duration takes) {
@@ -25,7 +27,7 @@ public interface FakeWork {
 
     Course of(PostgresTask task);
 
-    /// Nothing fails, and every kind of task takes its usual time.
+    /// Returns a profile without injected failures, in which every task takes its typical time.
     static FakeWork usual() {
         return task ->
                 Course.of(

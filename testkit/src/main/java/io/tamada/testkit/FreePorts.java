@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/// Ports for servers that a test starts, and maybe starts again.
+/// Allocates ports for servers that a test starts and may restart.
 ///
-/// They lie below those that the system gives to outgoing connections: one of these could otherwise
-/// take a port before its server does, or while its server is down.
+/// The ports are below the ephemeral port range. Otherwise an outgoing connection could take a port
+/// before its server starts, or while it is down.
 public final class FreePorts {
 
     private static final Path SYSTEM_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
@@ -39,10 +39,10 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /// A port that was free a moment ago for TCP and for UDP at every address of this machine; none
-    /// is given twice.
+    /// Returns a port that was just free for TCP and UDP on every local address. No port is
+    /// returned twice.
     ///
-    /// @throws IllegalStateException when none is found
+    /// @throws IllegalStateException if none is found
     public static synchronized int next() {
         int end = end();
         for (int i = 0; i < TRIES_MAX; i++) {
@@ -54,7 +54,7 @@ public final class FreePorts {
         throw new IllegalStateException("found no free port from " + LOWEST + " to " + (end - 1));
     }
 
-    /// Some of them.
+    /// Returns several free ports.
     public static List<Integer> next(int count) {
         return Stream.generate(FreePorts::next).limit(count).toList();
     }

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Stops processes of this machine as they are (SIGSTOP), and lets them go on. Linux only.
+/// Suspends local processes with SIGSTOP, and resumes them. Linux only.
 public final class Freezer {
 
     private Freezer() {}
 
-    /// Returns when none of the process's threads runs any more: one that was in the middle of an
-    /// answer has given it by then.
+    /// Suspends the process, and returns when none of its threads is running. No response is sent
+    /// after that.
     ///
-    /// @throws AssertionError when the process doesn't stop
+    /// @throws AssertionError if the process does not stop
     public static void freeze(ProcessHandle process) {
         signal("-STOP", process);
         Eventually.await("the process stops", () -> isStopped(process.pid()));

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One client of an [InMemoryStore], behind a [StoreNetwork] that may fail. Made by
+/// One client of an [InMemoryStore], behind a [StoreNetwork] that may fail. Created by
 /// [InMemoryStore#connect].
 public final class InMemoryKeyValueStore implements KeyValueStore {
 
@@ -154,7 +154,7 @@ public final class InMemoryKeyValueStore implements KeyValueStore {
 
     private <R> R timedOut(Function<String, R> unknown, Deadline by) throws InterruptedException {
         waiter.pause(by.atNanos());
-        return unknown.apply("the store did not answer in time");
+        return unknown.apply("the DCS request timed out");
     }
 
     private void pause(Duration duration) throws InterruptedException {

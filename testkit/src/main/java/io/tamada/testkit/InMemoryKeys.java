@@ -112,7 +112,11 @@ final class InMemoryKeys {
         Entry owned = ownedKey == null ? null : entries.get(ownedKey);
         if (ownedKey != null && (owned == null || !lives.id().equals(owned.session()))) {
             return new SessionResult.NotOwner(
-                    lives, ownedKey + (owned == null ? " is gone" : " is somebody else's"));
+                    lives,
+                    ownedKey
+                            + (owned == null
+                                    ? " no longer exists"
+                                    : " is owned by another session"));
         }
         return new SessionResult.Granted(lives);
     }

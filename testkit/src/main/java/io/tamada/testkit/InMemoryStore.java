@@ -16,15 +16,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/// A key-value store in memory, to which any number of clients connect: what a store's servers are
-/// to its clients.
+/// An in-memory key-value store that acts as the DCS server for any number of clients.
 ///
-/// Sessions run out by the clock that it is given. No thread serves it: whoever calls, or moves the
-/// clock and then calls [#tick], finds done what was due. Thread-safe, never blocks, deterministic
-/// when its callers are.
+/// Sessions expire by the given clock. There is no background thread: due work runs on any call,
+/// including [#tick]. Thread-safe, non-blocking, and deterministic if its callers are.
 public final class InMemoryStore {
 
-    /// Any ttl, one snapshot, changes told at once.
+    /// Any TTL, atomic reads and immediate change notifications.
     public static final DcsCapabilities CAPABILITIES =
             new DcsCapabilities(
                     true,
@@ -63,29 +61,29 @@ public final class InMemoryStore {
         this(time, CAPABILITIES);
     }
 
-    /// A store that claims these capabilities: it rounds times to live as they say.
+    /// Creates a store that reports these capabilities and rounds TTLs accordingly.
     public InMemoryStore(TimeSource time, DcsCapabilities capabilities) {
         this.time = time;
         this.capabilities = capabilities;
         this.keys = new InMemoryKeys(capabilities);
     }
 
-    /// A client of its own connection.
+    /// Creates a client with its own connection.
     public InMemoryKeyValueStore connect(Waiter waiter, StoreNetwork network) {
         return new InMemoryKeyValueStore(this, time, waiter, network);
     }
 
-    /// A member's store, over a connection of its own.
+    /// Creates a member's DCS client with its own connection.
     public KeyValueDcs dcs(MemberName member, Duration ttl, Waiter waiter, StoreNetwork network) {
         return new KeyValueDcs(connect(waiter, network), member, ttl);
     }
 
-    /// Does what is due by now: sessions that ran out, requests that arrive late.
+    /// Processes what is due: expired sessions and delayed requests.
     public void tick() {
         perform(() -> true);
     }
 
-    /// The reading of the clock at which [#tick] will next have something to do.
+    /// Returns the clock reading at which [#tick] next has work to do.
     public synchronized OptionalLong nextDueNanos() {
         OptionalLong expiry = keys.nextExpiry();
         InFlight next = inFlight.peek();
@@ -98,12 +96,12 @@ public final class InMemoryStore {
                         : next.atNanos());
     }
 
-    /// All keys as they are now, sorted.
+    /// Returns the current keys, sorted.
     public List<Entry> entries() {
         return perform(keys::entries);
     }
 
-    /// Ends a session as if its time had run out.
+    /// Expires a session immediately.
     public void expire(String session) {
         perform(() -> keys.expire(session));
     }
@@ -116,7 +114,7 @@ public final class InMemoryStore {
         return keys;
     }
 
-    /// Runs one request, after all that was due before it, and tells the watchers.
+    /// Runs the due work and then one request, and notifies the watchers.
     <R> R perform(Supplier<R> request) {
         R result;
         List<String> changed;
@@ -137,7 +135,7 @@ public final class InMemoryStore {
         return result;
     }
 
-    /// Takes a request that arrives at a later moment.
+    /// Schedules a delayed request.
     synchronized void performAt(long atNanos, Supplier<?> request) {
         inFlight.add(new InFlight(atNanos, sent++, request));
     }
@@ -151,8 +149,7 @@ public final class InMemoryStore {
         }
     }
 
-    /// All clients find out that their connection is of no use, as client libraries do by
-    /// themselves.
+    /// Reports a lost connection to all clients, as client libraries do.
     public void disconnect() {
         watchers.forEach(watcher -> watcher.wakeUps.wake(WakeUps.Hint.CONNECTION));
     }

@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Decides again what a journal's dump was decided from: the answer of `GET
-/// /journal?observations=true`, or a file of the agent's journal.
+/// Replays the HA decisions in a journal dump: the response of `GET /journal?observations=true`, or
+/// an agent's journal file.
 ///
-/// A dump from production becomes a test by being kept beside it.
+/// A dump from production can be saved as a regression test.
 public final class JournalReplay {
 
     private final Function<Observation, Step> policy;
     private final ObservationCodec codec = ObservationCodec.reading(RecordedLease::of);
 
-    /// One decision, made again.
+    /// One replayed decision.
     ///
-    /// @param recorded the rule that decided then, as in [io.tamada.ha.JournalEntry#rule]
-    /// @param decided the rule that decides now
+    /// @param recorded the rule that matched originally, as in [io.tamada.ha.JournalEntry#rule]
+    /// @param decided the rule that matches now
     public record Replayed(long sequence, String at, String recorded, String decided, Step step) {
         public boolean isSame() {
             return recorded.equals(decided);
@@ -50,9 +50,11 @@ public final class JournalReplay {
         this.policy = policy;
     }
 
+    /// Replays all decisions of a dump.
+    ///
     /// @param dump a JSON list, an object with the list under `entries`, or one JSON object per
-    ///   line; entries without an observation are passed over
-    /// @throws JsonException when it is none of these
+    ///   line; entries without an observation are skipped
+    /// @throws JsonException if the dump has another format
     public List<Replayed> replay(String dump) {
         List<Replayed> result = new ArrayList<>();
         for (@Nullable Object item : items(dump)) {
@@ -104,12 +106,12 @@ public final class JournalReplay {
         throw new JsonException("JSON: a list was expected");
     }
 
-    /// Prints each decision; with `->` where another rule decides now.
+    /// Prints each decision, with `->` if a different rule matches now.
     public static void main(String[] files) throws IOException {
         System.exit(run(List.of(files), System.out));
     }
 
-    /// @return 0 when all decide as recorded, 1 when not, 2 for bad usage
+    /// @return 0 if all decisions match the recording, 1 if not, 2 for a usage error
     static int run(List<String> files, PrintStream out) throws IOException {
         if (files.isEmpty()) {
             out.println("usage: dev/replay FILE…   a dump of GET /journal?observations=true");

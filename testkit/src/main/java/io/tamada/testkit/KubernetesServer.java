@@ -19,9 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/// A real API server of Kubernetes on a real etcd, each a process of its own: objects and who may
-/// do what to them, without anything that would run pods. It can be frozen, killed and started
-/// again with its data.
+/// A real Kubernetes API server and a real etcd, each in its own process. It provides objects and
+/// RBAC, but runs no pods. It can be frozen, killed and restarted with its data.
 public final class KubernetesServer implements AutoCloseable {
 
     /// Unused: the server comes from a package.
@@ -56,17 +55,17 @@ public final class KubernetesServer implements AutoCloseable {
                         .build();
     }
 
-    /// A server that isn't started yet. Where the programs are missing the test is skipped, saying
-    /// so.
+    /// Creates a server without starting it. Skips the test with a message if the binaries are
+    /// missing.
     ///
-    /// @param folder for its data and logs
+    /// @param folder the directory for its data and logs
     public static KubernetesServer in(Path folder) throws IOException, InterruptedException {
         String unpacked = System.getenv("TAMADA_SERVERS");
         Path programs = Path.of(unpacked == null ? "" : unpacked);
         for (String program : List.of("kubernetes/bin/kube-apiserver", "etcd/usr/bin/etcd")) {
             Assumptions.assumeTrue(
                     unpacked != null && Files.isExecutable(programs.resolve(program)),
-                    program + " is not on this machine: dev/servers/install kubernetes etcd");
+                    program + " is not installed; run dev/servers/install kubernetes etcd");
         }
         Certificates authority = Certificates.authority(folder.resolve("certificates"));
         authority.sign("server", "127.0.0.1");
@@ -79,7 +78,7 @@ public final class KubernetesServer implements AutoCloseable {
         return port;
     }
 
-    /// What it shows and whom it trusts, for who stands between it and its clients.
+    /// Returns the server's certificate, key and CA, for a proxy between it and its clients.
     public PemTls tls() {
         Path certificates = folder.resolve("certificates");
         return new PemTls(
@@ -90,25 +89,25 @@ public final class KubernetesServer implements AutoCloseable {
                 true);
     }
 
-    /// Signs the server's certificate.
+    /// Returns the CA that signed the server's certificate.
     public Certificates authority() {
         return authority;
     }
 
-    /// From its next start on, a client with a certificate of [#authority] is the user of its
-    /// common name.
+    /// Enables client certificates from the next start. A client with a certificate from
+    /// [#authority] authenticates as its common name.
     public void acceptClientCertificates() {
         acceptsCertificates = true;
     }
 
-    /// Starts what doesn't run, and waits until it answers.
+    /// Starts the processes that are not running, and waits until the API server responds.
     public KubernetesServer start() throws IOException {
         if (etcd == null || !etcd.isAlive()) {
             etcd = run("etcd", etcdCommand());
         }
         startServer();
         Eventually.await(
-                "the API server answers",
+                "the API server responds",
                 Duration.ofMinutes(3),
                 () -> {
                     if (!Objects.requireNonNull(server).isAlive()) {
@@ -170,7 +169,7 @@ public final class KubernetesServer implements AutoCloseable {
                 "--audit-log-path=" + requestLog());
     }
 
-    /// Every request that was answered, one line of JSON each.
+    /// Returns the audit log, with one JSON line per completed request.
     public Path requestLog() {
         return folder.resolve("requests.log");
     }
@@ -204,11 +203,11 @@ public final class KubernetesServer implements AutoCloseable {
 
     // ---- as the administrator
 
-    /// Does something that is certain to succeed.
+    /// Sends a request that is expected to succeed.
     ///
     /// @param body JSON or YAML; a merge patch for PATCH; empty for none
-    /// @return the answer
-    /// @throws AssertionError when it doesn't
+    /// @return the response body
+    /// @throws AssertionError if the request fails
     public String ask(String method, String path, String body) {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/yaml";
         HttpRequest request =
@@ -233,11 +232,11 @@ public final class KubernetesServer implements AutoCloseable {
         }
     }
 
-    /// Runs the command line for people as the administrator.
+    /// Runs `kubectl` as the administrator.
     ///
-    /// @param input what it reads
-    /// @return what it says
-    /// @throws AssertionError when it fails
+    /// @param input its standard input
+    /// @return its output
+    /// @throws AssertionError if it fails
     public String kubectl(String input, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
@@ -260,9 +259,9 @@ public final class KubernetesServer implements AutoCloseable {
         return Files.readString(said);
     }
 
-    /// Makes a namespace in which the service account `tamada` may do what a role allows.
+    /// Creates a namespace with the service account `tamada`, bound to a role.
     ///
-    /// @param role a manifest
+    /// @param role the Role manifest
     public void namespace(String name, String role) {
         ask("POST", "/api/v1/namespaces", "metadata: {name: " + name + "}");
         ask("POST", in(name, "serviceaccounts"), "metadata: {name: tamada}");
@@ -278,7 +277,7 @@ public final class KubernetesServer implements AutoCloseable {
         allow(name, role);
     }
 
-    /// The role among several manifests.
+    /// Extracts the Role from several manifests.
     public static String role(String manifests) {
         return Stream.of(manifests.split("\n---\n"))
                 .filter(manifest -> manifest.contains("\nkind: Role\n"))
@@ -286,13 +285,13 @@ public final class KubernetesServer implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /// Gives the service account this role in place of none.
+    /// Grants this role to a service account that has none.
     public void allow(String namespace, String role) {
         ask("POST", roles(namespace, "roles"), role);
         awaitAllowed(namespace, true);
     }
 
-    /// Takes the role away.
+    /// Revokes the role.
     public void forbid(String namespace) {
         ask("DELETE", roles(namespace, "roles") + "/tamada", "");
         awaitAllowed(namespace, false);
@@ -308,7 +307,7 @@ public final class KubernetesServer implements AutoCloseable {
                 """
                         .formatted(namespace);
         Eventually.await(
-                "the role counts",
+                "the role takes effect",
                 () ->
                         ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", question)
                                         .contains("\"allowed\":true")
@@ -324,7 +323,7 @@ public final class KubernetesServer implements AutoCloseable {
         return "/apis/rbac.authorization.k8s.io/v1/namespaces/" + namespace + "/" + resource;
     }
 
-    /// What a pod finds of its service account: a folder with `token` and `ca.crt`.
+    /// Creates the service account directory as a pod sees it, with `token` and `ca.crt`.
     public Path serviceAccount(String namespace) throws IOException {
         Path account = Files.createDirectories(folder.resolve("account-" + namespace));
         Files.copy(
@@ -334,7 +333,7 @@ public final class KubernetesServer implements AutoCloseable {
         return renewToken(namespace, account, Duration.ofHours(1));
     }
 
-    /// Writes a new token into the folder.
+    /// Writes a new token to the directory.
     public Path renewToken(String namespace, Path account, Duration lifetime) throws IOException {
         String answer =
                 ask(
@@ -350,8 +349,8 @@ public final class KubernetesServer implements AutoCloseable {
         return account;
     }
 
-    /// What a program outside of a pod is told of the same account: a kubeconfig, with the token
-    /// and with its file, since Patroni reads no files of tokens.
+    /// Creates a kubeconfig for the same account, for use outside a pod. It contains both the token
+    /// and the token file, because Patroni does not read token files.
     public Path kubeconfig(String namespace) throws IOException {
         Path account = serviceAccount(namespace);
         return Files.writeString(
@@ -369,10 +368,10 @@ public final class KubernetesServer implements AutoCloseable {
                                 Files.readString(account.resolve("token"))));
     }
 
-    /// Makes the object of a pod that nobody runs.
+    /// Creates a Pod object, which is never run.
     ///
-    /// @param labels as YAML, for instance `{application: tamada}`
-    /// @param address its IP
+    /// @param labels as YAML, for example `{application: tamada}`
+    /// @param address its IP address
     public void pod(String namespace, String name, String labels, String address) {
         ask(
                 "POST",
@@ -390,7 +389,7 @@ public final class KubernetesServer implements AutoCloseable {
 
     // ---- faults
 
-    /// Stops the API server from answering, or lets it go on.
+    /// Suspends or resumes the API server.
     public void freeze(boolean frozen) {
         Process running = server;
         if (running != null && running.isAlive()) {
@@ -402,8 +401,8 @@ public final class KubernetesServer implements AutoCloseable {
         }
     }
 
-    /// Starts again with what was there before, as from a backup: whatever else is done meanwhile
-    /// is forgotten, and versions of objects are given a second time.
+    /// Simulates a restore from backup. The changes made by `meanwhile` are lost, and resource
+    /// versions are reused.
     public void forget(Runnable meanwhile) throws IOException, InterruptedException {
         Path data = folder.resolve("etcd");
         Path backup = folder.resolve("backup");
@@ -438,7 +437,7 @@ public final class KubernetesServer implements AutoCloseable {
         }
     }
 
-    /// Ends the API server alone; [#start] brings it back.
+    /// Kills only the API server. [#start] restarts it.
     public void kill() {
         end(server);
     }

@@ -3,7 +3,7 @@ package io.tamada.testkit;
 import io.tamada.ha.time.Deadline;
 import org.junit.jupiter.api.Assumptions;
 
-/// Assertions about a real lease, on a machine that may stall for longer than the lease lasts.
+/// Assertions about a real lease, on a host that may stall for longer than the lease lasts.
 public final class LeaseAssertions {
 
     private LeaseAssertions() {}
@@ -20,7 +20,7 @@ public final class LeaseAssertions {
         try {
             assertions.run();
         } catch (AssertionError e) {
-            Assumptions.assumeFalse(expired, "the machine stalled until the lease had expired");
+            Assumptions.assumeFalse(expired, "the host stalled until the lease had expired");
             throw e;
         }
     }

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A clock that stands still until a test moves it. Thread-safe.
+/// A clock that advances only when a test moves it. Thread-safe.
 public final class ManualTime implements TimeSource {
 
     private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
@@ -19,7 +19,7 @@ public final class ManualTime implements TimeSource {
     private Instant wall = BEGINNING;
     private long moves;
 
-    /// A clock that reads a fixed moment.
+    /// Creates a clock at a fixed start time.
     public ManualTime() {}
 
     @Override
@@ -32,10 +32,11 @@ public final class ManualTime implements TimeSource {
         return wall;
     }
 
-    /// Lets both kinds of time pass, then tells the listeners.
+    /// Advances the monotonic clock and the wall clock, then notifies the listeners.
     public void advance(Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException("elapsed time never goes back: " + duration);
+            throw new IllegalArgumentException(
+                    "cannot advance the clock by a negative duration: " + duration);
         }
         synchronized (this) {
             nanos += duration.toNanos();
@@ -46,7 +47,7 @@ public final class ManualTime implements TimeSource {
         listeners.forEach(Runnable::run);
     }
 
-    /// Lets time pass until the elapsed clock reads `target`; does nothing when it already did.
+    /// Advances the monotonic clock to `target`. Does nothing if that time has passed.
     public void advanceTo(long target) {
         long left = target - nanos();
         if (left > 0) {
@@ -54,7 +55,7 @@ public final class ManualTime implements TimeSource {
         }
     }
 
-    /// Sets the wall clock, as an administrator or a time server does. Elapsed time doesn't notice.
+    /// Sets the wall clock, as an administrator or NTP does. The monotonic clock is unaffected.
     public synchronized void setWall(Instant value) {
         wall = value;
     }
@@ -65,7 +66,7 @@ public final class ManualTime implements TimeSource {
         return () -> listeners.remove(listener);
     }
 
-    /// For tests of one thread: who would wait moves the clock himself, in small steps, until the
+    /// Returns a waiter for single-threaded tests. It advances the clock in small steps until the
     /// condition holds.
     public Waiter jumping() {
         return (condition, until) -> {
@@ -85,8 +86,8 @@ public final class ManualTime implements TimeSource {
         };
     }
 
-    /// For tests of several threads: waits until another one moves the clock. The condition is
-    /// looked at after every move.
+    /// Returns a waiter for multi-threaded tests. It blocks until another thread moves the clock,
+    /// and checks the condition after every move.
     public Waiter blocking() {
         return (condition, until) -> {
             while (true) {

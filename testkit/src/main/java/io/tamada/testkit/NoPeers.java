@@ -8,8 +8,8 @@ import io.tamada.ha.time.Deadline;
 import java.util.Collection;
 import java.util.Map;
 
-/// For a member that is alone: nobody answers, and at once. A test in which somebody does overrides
-/// what it is about.
+/// A peer client for a member without peers: every call returns immediately with no responses. A
+/// test overrides the methods for which it needs a response.
 public class NoPeers implements PeerClient {
 
     public NoPeers() {}

@@ -36,7 +36,7 @@ final class RecordedLease {
         }
         HeldLease lease = keeper.current();
         if (lease == null) {
-            throw new IllegalArgumentException("no lease can be so short: " + grant.ttl());
+            throw new IllegalArgumentException("the lease TTL is too short: " + grant.ttl());
         }
         return lease;
     }

@@ -5,10 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A member's configuration with [ShelfProvider]'s store.
+/// A member configuration that uses the DCS of [ShelfProvider].
 public final class ShelfConfiguration {
 
-    /// Has no fault. Every password begins with `open-sesame-`.
+    /// A valid configuration. Every password starts with `open-sesame-`.
     public static final String COMPLETE =
             """
             scope: demo

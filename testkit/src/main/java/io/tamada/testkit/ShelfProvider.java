@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A store for tests of what reads configurations, so that no real backend is needed: section
-/// `shelf`, with a setting of each kind. Tests name it in `META-INF/services`.
+/// A fake DCS provider for tests of configuration handling. Its section is `shelf`, with one
+/// setting of each kind. Tests register it in `META-INF/services`.
 public final class ShelfProvider implements DcsProvider {
 
-    /// Stores to be opened, by the host in their section.
+    /// The DCS clients to return, by the `host` setting of their section.
     public static final Map<String, DistributedConfigStore> STOCK = new ConcurrentHashMap<>();
 
     /// For the service loader.

@@ -3,7 +3,7 @@ package io.tamada.testkit;
 import io.tamada.ha.dcs.WakeUps;
 import java.time.Duration;
 
-/// A [StoreNetwork] that a test switches by hand. Thread-safe.
+/// A [StoreNetwork] whose faults a test controls. Thread-safe.
 public final class StoreFaults implements StoreNetwork {
 
     private volatile boolean unreachable;
@@ -11,25 +11,25 @@ public final class StoreFaults implements StoreNetwork {
     private volatile Duration latency = Duration.ZERO;
     private int repliesToLose;
 
-    /// A network without faults, for now.
+    /// Creates a network without faults.
     public StoreFaults() {}
 
-    /// Nothing reaches the store, and no hint reaches the client.
+    /// Drops all requests and hints.
     public void unreachable(boolean value) {
         unreachable = value;
     }
 
-    /// Calls go through; hints don't.
+    /// Drops hints, but delivers requests.
     public void loseHints(boolean value) {
         losesHints = value;
     }
 
-    /// The store does the next calls, but their answers are lost.
+    /// Drops the responses to the next calls, which are still executed.
     public synchronized void loseReplies(int howMany) {
         repliesToLose = howMany;
     }
 
-    /// Every call takes this long there, and as long back.
+    /// Sets the one-way latency of every call.
     public void latency(Duration oneWay) {
         latency = oneWay;
     }

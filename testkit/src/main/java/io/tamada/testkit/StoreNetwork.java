@@ -3,13 +3,14 @@ package io.tamada.testkit;
 import io.tamada.ha.dcs.WakeUps;
 import java.time.Duration;
 
-/// What lies between one client and the [InMemoryStore]: decides what becomes of each call.
+/// The network between one client and the [InMemoryStore], which determines the outcome of each
+/// call.
 ///
-/// Asked on the calling thread, once per call, before it is sent.
+/// It is consulted once per call, on the calling thread, before the call is sent.
 @FunctionalInterface
 public interface StoreNetwork {
 
-    /// What is asked of the store.
+    /// The type of a call.
     enum Call {
         RANGE,
         PUT,
@@ -18,21 +19,21 @@ public interface StoreNetwork {
         RENEW_SESSION
     }
 
-    /// What becomes of a call.
+    /// The outcome of a call on the network.
     sealed interface Fate {
 
-        /// It takes its time in both directions. A request that takes longer than the caller waits
-        /// is still carried out when it arrives, and the caller doesn't know.
+        /// The call is delivered with a delay in each direction. A request that arrives after the
+        /// caller's deadline is still executed, and its outcome is unknown to the caller.
         record Delivered(Duration there, Duration back) implements Fate {}
 
-        /// The store never sees it; the caller waits until its deadline.
+        /// The request is lost. The caller waits until its deadline.
         record RequestLost() implements Fate {}
 
-        /// The store does it; the caller waits until its deadline and doesn't know.
+        /// The request is executed, but the response is lost. The caller waits until its deadline.
         record ReplyLost(Duration there) implements Fate {}
     }
 
-    /// At once, both ways.
+    /// Delivery without delay in either direction.
     Fate AT_ONCE = new Fate.Delivered(Duration.ZERO, Duration.ZERO);
 
     Fate fate(Call call);
@@ -42,6 +43,6 @@ public interface StoreNetwork {
         return true;
     }
 
-    /// Loses nothing and takes no time.
+    /// A network without loss or delay.
     StoreNetwork PERFECT = _ -> AT_ONCE;
 }

@@ -17,16 +17,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A network between clients and a real server on this machine that can be slow, break its
-/// connections, or lose everything while they seem to stand.
+/// A TCP proxy between clients and a real local server. It can add latency, break connections, or
+/// drop all traffic while connections stay open.
 ///
-/// Clients are given [#port()] instead of the server's. It works for any protocol over TCP, also
-/// encrypted ones: bytes are carried as they come. The server may stop and start while the proxy
-/// stands; a connection made while it is down is closed at once.
+/// Clients connect to [#port()] instead of the server's port. Bytes are forwarded unchanged, so any
+/// protocol works, including TLS. The server may stop and start while the proxy runs; a connection
+/// made while it is down is closed immediately.
 ///
-/// A host that lost its power can't be imitated wholly: the system acknowledges what a client sends
-/// into a silent connection, so time-outs of TCP itself don't come into play, those of the client
-/// do.
+/// It cannot fully simulate a power failure. The kernel still acknowledges what a client sends on a
+/// dead connection, so only the client's timeouts apply, not those of TCP.
 public final class TcpProxy implements AutoCloseable {
 
     private static final int CONNECT_MILLIS = 1000;
@@ -39,51 +38,52 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicReference<@Nullable Runnable> dropping = new AtomicReference<>();
     private volatile Duration delay = Duration.ZERO;
 
-    /// Starts to listen, on the loopback address.
+    /// Starts listening on the loopback address.
     ///
-    /// @param port where the server listens, on the loopback address
+    /// @param port the server's port on the loopback address
     public TcpProxy(int port) throws IOException {
         server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("proxy").start(this::accept);
     }
 
-    /// Sends new connections to another port, as an address does that follows the primary.
+    /// Forwards new connections to another port, like a virtual IP address that follows the
+    /// primary.
     public void forwardTo(int port) {
         server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /// Where clients connect to.
+    /// Returns the port to which clients connect.
     public int port() {
         return listener.getLocalPort();
     }
 
-    /// From now on what the server sends arrives so much later, on connections that stand and on
-    /// new ones; zero ends it. Bytes sent while others wait are held back up to twice as long.
+    /// Delays data from the server on existing and new connections; zero removes the delay. Bytes
+    /// sent while others are waiting are delayed up to twice as long.
     public void slow(Duration by) {
         delay = by;
     }
 
-    /// The connections that stand now carry nothing any more, in neither direction, and neither
-    /// side is told, not even that the other closes. New ones work.
+    /// Drops all traffic on the existing connections in both directions. Neither side is notified,
+    /// even when the other closes. New connections work.
     public void halfOpen() {
         links.forEach(link -> link.dead = true);
     }
 
-    /// Breaks the connections that stand now; both sides see it. New ones work.
+    /// Closes the existing connections, visibly to both sides. New connections work.
     public void cut() {
         links.forEach(Link::close);
     }
 
-    /// Discards the next bytes that the server sends, and breaks their connection: a request was
-    /// carried out, and its answer is lost.
+    /// Discards the next bytes from the server and closes their connection, so that a request is
+    /// executed but its response is lost.
     ///
-    /// @param meanwhile runs before the client sees the connection break
+    /// @param meanwhile runs before the client sees the connection close
     public void dropNextAnswer(Runnable meanwhile) {
         dropping.set(meanwhile);
     }
 
-    /// How many connections clients hold open now, those that [#halfOpen()] silenced included.
+    /// Returns the number of open client connections, including those affected by [#halfOpen()].
     public int connections() {
         return (int) links.stream().filter(link -> !link.client.isClosed()).count();
     }
@@ -93,7 +93,7 @@ public final class TcpProxy implements AutoCloseable {
         return accepted.get();
     }
 
-    /// Breaks all connections and listens no more.
+    /// Closes all connections and stops listening.
     @Override
     public void close() throws IOException {
         closing.countDown();

@@ -4,28 +4,31 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// How a simulated thing blocks its caller. The only way in which anything here ever waits.
+/// Blocks the caller of a simulated component. All simulated components wait through this
+/// interface.
 ///
-/// A simulation passes its baton on; a test on [ManualTime] moves the clock, or waits for another
-/// thread to move it.
+/// A simulation switches to another thread. A test with [ManualTime] advances the clock, or waits
+/// for another thread to do so.
 @FunctionalInterface
 public interface Waiter {
 
-    /// Blocks the calling thread until the condition holds or the elapsed clock reads `untilNanos`.
+    /// Blocks the calling thread until the condition holds or the monotonic clock reaches
+    /// `untilNanos`.
     ///
-    /// The condition is cheap, has no effect, and may be evaluated on any thread and any number of
-    /// times; it may depend on the clock as well as on what other threads do.
+    /// The condition must be cheap and free of side effects. It may be evaluated on any thread and
+    /// any number of times, and may depend on the clock and on other threads.
     ///
     /// @return whether the condition holds
-    /// @throws InterruptedException when the calling thread is interrupted, before or meanwhile
+    /// @throws InterruptedException if the calling thread is interrupted before or during the wait
     boolean await(BooleanSupplier condition, long untilNanos) throws InterruptedException;
 
-    /// Blocks the calling thread until the elapsed clock reads `untilNanos`.
+    /// Blocks the calling thread until the monotonic clock reaches `untilNanos`.
     default void pause(long untilNanos) throws InterruptedException {
         boolean _ = await(() -> false, untilNanos);
     }
 
-    /// Waits in real time, by sleeping and looking again: for simulated things among real ones.
+    /// Returns a waiter that polls in real time, for simulated components that run alongside real
+    /// ones.
     static Waiter sleeping(TimeSource time) {
         return (condition, until) -> {
             while (!condition.getAsBoolean()) {

@@ -9,13 +9,13 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The write-ahead log of one simulated server: which branch it is on, and how far it goes.
+/// The write-ahead log of one simulated server: its branch and its end position.
 ///
-/// Two servers that promote independently make timelines of the same number; here they are still
-/// two branches, so what a server has and what it lacks can always be told.
+/// Two servers that promote independently create timelines with the same number. They are distinct
+/// branches here, so it is always known which records a server has.
 ///
 /// @param branch the last branch
-/// @param end how far the log goes
+/// @param end the end position
 public record Wal(Branch branch, Lsn end) {
 
     /// One timeline of one server. Compared by identity.
@@ -36,12 +36,12 @@ public record Wal(Branch branch, Lsn end) {
             return timeline;
         }
 
-        /// The branch it left; null for the first.
+        /// Returns the parent branch, or null for the first branch.
         public @Nullable Branch parent() {
             return parent;
         }
 
-        /// Where it left its parent.
+        /// Returns the LSN at which it forked from its parent.
         public Lsn fork() {
             return fork;
         }
@@ -52,7 +52,7 @@ public record Wal(Branch branch, Lsn end) {
         }
     }
 
-    /// How far this log goes on a branch; null when it doesn't touch it.
+    /// Returns the end of this WAL on a branch, or null if the branch is not in its history.
     public @Nullable Lsn endOn(Branch wanted) {
         Lsn limit = end;
         for (Branch here = branch; here != null; here = here.parent()) {
@@ -64,18 +64,18 @@ public record Wal(Branch branch, Lsn end) {
         return null;
     }
 
-    /// True when this log has what lies before `position` on a branch.
+    /// True if this WAL contains a branch up to `position`.
     public boolean contains(Branch wanted, Lsn position) {
         Lsn there = endOn(wanted);
         return there != null && !there.isBefore(position);
     }
 
-    /// True when the other log has all of this one.
+    /// True if the other WAL contains all of this one.
     public boolean isPrefixOf(Wal other) {
         return other.contains(branch, end);
     }
 
-    /// What both logs have in common; null for logs of different clusters.
+    /// Returns the common prefix of both WALs, or null if they belong to different clusters.
     public @Nullable Wal common(Wal other) {
         Lsn limit = end;
         for (Branch here = branch; here != null; here = here.parent()) {

@@ -1,5 +1,5 @@
-/// What tests of stores, of PostgreSQL control and of whole clusters are made of. Deterministic:
-/// nothing here starts a thread or reads a clock of its own, unless its name says so.
+/// Fixtures for tests of DCS backends, PostgreSQL control and whole clusters. They are
+/// deterministic: a class starts no thread and reads no real clock unless its name indicates it.
 @NullMarked
 package io.tamada.testkit;
 

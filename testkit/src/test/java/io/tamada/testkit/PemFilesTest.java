@@ -132,9 +132,9 @@ class PemFilesTest {
         assertThatThrownBy(() -> PemFiles.certificates(folder.resolve("none")))
                 .isInstanceOf(NoSuchFileException.class);
         assertThatThrownBy(() -> PemFiles.certificates(rsa.key()))
-                .hasMessage(rsa.key() + ": holds no certificate in PEM form");
+                .hasMessage(rsa.key() + ": contains no PEM certificate");
         assertThatThrownBy(() -> PemFiles.privateKey(rsa.certificate(), null))
-                .hasMessage(rsa.certificate() + ": holds no private key in PEM form");
+                .hasMessage(rsa.certificate() + ": contains no PEM private key");
         Path locked = authority.encryptedKey("curve", "geheim");
         assertThatThrownBy(() -> PemFiles.privateKey(locked, null))
                 .hasMessageContainingAll(locked.toString(), "no password");

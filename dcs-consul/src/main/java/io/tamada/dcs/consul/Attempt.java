@@ -46,25 +46,25 @@ final class Attempt<T> {
         } catch (ConsulException e) {
             return e.hasCode()
                     ? new Answer.Answered<>(status, error, null, transmissions > 1)
-                    : silent(Objects.requireNonNullElse(e.getCause(), e));
+                    : noResponse(Objects.requireNonNullElse(e.getCause(), e));
         } catch (RuntimeException e) {
             // The client throws whatever a malformed response leads to.
-            return silent(e);
+            return noResponse(e);
         }
     }
 
-    private Answer<T> silent(Throwable cause) {
+    private Answer<T> noResponse(Throwable cause) {
         String problem =
                 switch (cause) {
-                    case ConnectException _ -> "can't be connected to";
-                    case UnknownHostException _ -> "not a known host";
+                    case ConnectException _ -> "connection failed";
+                    case UnknownHostException _ -> "cannot resolve the host name";
                     default ->
                             TlsFailures.describe(cause)
                                     .orElse(
-                                            (status == 0 ? "no answer: " : "unreadable answer: ")
+                                            (status == 0 ? "no response: " : "invalid response: ")
                                                     + Answer.oneLine(cause.getMessage()));
                 };
-        return new Answer.Silent<>(server + ": " + problem, transmissions > 0);
+        return new Answer.NoResponse<>(server + ": " + problem, transmissions > 0);
     }
 
     /// Sends the request that the invocation has made.
@@ -89,7 +89,7 @@ final class Attempt<T> {
     }
 
     private void check(Response response) throws IOException {
-        // The 404 of another page must not pass for an absent key.
+        // A 404 from a redirect target must not be mistaken for a missing key.
         for (Response at = response; at != null; at = at.priorResponse()) {
             if (at.isRedirect()) {
                 throw new IOException("redirected to " + at.header("Location"));

@@ -62,7 +62,7 @@ final class ConsulAgent implements AutoCloseable {
                 Call.of(consul -> consul.keyValueClient().getValues(prefix, options)), by);
     }
 
-    /// One blocking query: it is answered after a change beyond `index`, or after `wait`.
+    /// Makes one blocking query, which returns after a change beyond `index` or after `wait`.
     Answer<ConsulResponse<List<Value>>> awaitTree(
             String prefix, long index, Duration wait, Deadline by) throws InterruptedException {
         QueryOptions options =
@@ -91,7 +91,7 @@ final class ConsulAgent implements AutoCloseable {
 
     // ---- sessions
 
-    /// Answers with the ID. A session that a resend creates in addition owns nothing, and expires.
+    /// Returns the session ID. An extra session created by a resend owns nothing and expires.
     Answer<String> createSession(Session session, Deadline by) throws InterruptedException {
         Call<String> call =
                 Call.of(consul ->
@@ -144,7 +144,7 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
-    // ---- repetition
+    // ---- retries
 
     private <T> Answer<T> idempotent(Call<T> call, Deadline by) throws InterruptedException {
         return repeated(call, true, by);
@@ -161,7 +161,7 @@ final class ConsulAgent implements AutoCloseable {
             Answer<T> answer = transport.send(call, idempotent ? share(by) : by);
             boolean again =
                     switch (answer) {
-                        case Answer.Silent(_, boolean sent) -> idempotent || !sent;
+                        case Answer.NoResponse(_, boolean sent) -> idempotent || !sent;
                         case Answer.Answered<T> answered ->
                                 idempotent
                                         ? answered.status() >= 500
@@ -181,16 +181,16 @@ final class ConsulAgent implements AutoCloseable {
         return by.within(half.compareTo(SHARE_MIN) < 0 ? SHARE_MIN : half);
     }
 
-    /// An earlier error says more than the timeout of the last attempt.
+    /// An earlier error is more informative than the timeout of the last attempt.
     private static <T> Answer<T> explained(Answer<T> last, String problem) {
-        return last instanceof Answer.Silent(_, boolean sent) && !problem.isEmpty()
-                ? new Answer.Silent<>(problem(last, problem), sent)
+        return last instanceof Answer.NoResponse(_, boolean sent) && !problem.isEmpty()
+                ? new Answer.NoResponse<>(problem(last, problem), sent)
                 : last;
     }
 
     private static <T> String problem(Answer<T> answer, String before) {
         return switch (answer) {
-            case Answer.Silent(String said, _) ->
+            case Answer.NoResponse(String said, _) ->
                     said.equals(Transport.TOO_LATE) ? before : TlsFailures.prevailing(before, said);
             case Answer.Answered<T> answered -> answered.problem();
         };

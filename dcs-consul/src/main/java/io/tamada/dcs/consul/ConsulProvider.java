@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Opens a store on Consul from the `consul` section. The agent has to be of release 1.5 or later.
+/// The DCS provider for Consul, configured by the `consul` section. It requires Consul 1.5 or
+/// later.
 public final class ConsulProvider implements DcsProvider {
 
     @Override

@@ -16,14 +16,13 @@ import org.kiwiproject.consul.model.session.ImmutableSession;
 import org.kiwiproject.consul.model.session.SessionInfo;
 import org.kiwiproject.consul.option.ConsistencyMode;
 
-/// Opens and renews sessions.
+/// Opens and renews Consul sessions.
 ///
-/// Consul ends a session when it wasn't renewed for twice the time it was opened with, on a timer
-/// that begins anew when Consul's own leader changes. So one of half the ttl is opened, as Patroni
-/// does it.
+/// Consul expires a session after twice its TTL without a renewal, and restarts that timer when the
+/// Consul leader changes. Sessions are therefore opened with half of `ttl`, as in Patroni.
 final class ConsulSessions {
 
-    /// A server allows no session below 10 s, unless its `session_ttl_min` says so.
+    /// Consul rejects session TTLs below 10 s unless `session_ttl_min` is lowered.
     static final Duration TTL_MIN = Duration.ofSeconds(20);
 
     private static final System.Logger LOG = System.getLogger(ConsulSessions.class.getName());
@@ -58,7 +57,7 @@ final class ConsulSessions {
                 least = shortest;
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "ttl: {0} s asked for, Consul grants no less than {1} s (twice its session_ttl_min)",
+                        "ttl is {0} s, but the minimum in Consul is {1} s (twice its session_ttl_min); using the minimum",
                         ttl.toMillis() / 1000.0,
                         shortest.multipliedBy(FACTOR).toMillis() / 1000.0);
                 return opened(shortest, by);
@@ -77,7 +76,7 @@ final class ConsulSessions {
                         .ttl(half.toMillis() + "ms")
                         .build();
         return switch (agent.createSession(session, by)) {
-            case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
             case Answer.Answered<String> answered -> granted(answered, half);
         };
     }
@@ -97,7 +96,7 @@ final class ConsulSessions {
                 : new SessionResult.Unknown(answered.problem());
     }
 
-    /// The minimum that a refusal names; null when it is about something else.
+    /// Returns the minimum TTL named in a refusal, or null if the refusal has another cause.
     static @Nullable Duration shortest(String refusal) {
         Matcher limits = LIMITS.matcher(refusal);
         if (!limits.find()) {
@@ -121,7 +120,7 @@ final class ConsulSessions {
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         return switch (agent.renewSession(session.id(), by)) {
-            case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
             case Answer.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
                     missing(session, by);
             case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
@@ -133,24 +132,24 @@ final class ConsulSessions {
         };
     }
 
-    /// A server that has just started again denies sessions that it hasn't read from its log yet.
-    /// Only a consistent answer waits for that.
+    /// A restarted server reports sessions as missing until it has replayed its log. Only a
+    /// consistent read waits for that.
     private SessionResult missing(Session session, Deadline by) throws InterruptedException {
         return switch (agent.session(session.id(), by)) {
-            case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
             case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
             case Answer.Answered<Optional<SessionInfo>> answered ->
                     Optional.empty().equals(answered.value())
                             ? new SessionResult.Lost(KeyValueStore.SESSION_LOST)
-                            : new SessionResult.Unknown("Consul did not know the session yet");
+                            : new SessionResult.Unknown("Consul has not loaded the session yet");
         };
     }
 
     private SessionResult checked(Session session, String key, Deadline by)
             throws InterruptedException {
         return switch (agent.key(keys.path(key), ConsistencyMode.CONSISTENT, by)) {
-            case Answer.Silent(String problem, _) -> new SessionResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
             case Answer.Answered<List<Value>> answered -> {
                 List<Entry> entries = keys.entries(answered.status(), answered.value());
                 if (entries == null) {
@@ -159,7 +158,7 @@ final class ConsulSessions {
                 yield entries.stream().anyMatch(e -> session.id().equals(e.session()))
                         ? new SessionResult.Granted(session)
                         : new SessionResult.NotOwner(
-                                session, "the key belongs to somebody else, or is gone");
+                                session, "the key is owned by another session or no longer exists");
             }
         };
     }

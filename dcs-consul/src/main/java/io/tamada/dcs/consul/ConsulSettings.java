@@ -11,11 +11,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.option.ConsistencyMode;
 
-/// A `consul` section, checked.
+/// A validated `consul` section.
 ///
 /// @param address scheme, host and port
 /// @param tls null without TLS
-/// @param service null where none is to be registered
+/// @param service null if no service is registered
 record ConsulSettings(
         URI address,
         @Nullable String token,
@@ -36,14 +36,14 @@ record ConsulSettings(
         CONSISTENT,
         STALE;
 
-        /// What a request says of it. A lease may be granted by what is read, so that nobody ever
-        /// asks for a stale answer.
+        /// Returns the mode for requests. Stale reads are never used, because a lease may be
+        /// granted based on a read.
         ConsistencyMode mode() {
             return this == DEFAULT ? ConsistencyMode.DEFAULT : ConsistencyMode.CONSISTENT;
         }
     }
 
-    /// How members are registered.
+    /// The service registration settings.
     record Service(List<String> tags, String interval, @Nullable String tlsServerName) {
         Service {
             tags = List.copyOf(tags);
@@ -52,7 +52,8 @@ record ConsulSettings(
 
     /// Reads a section.
     ///
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static ConsulSettings of(ConfigDocument section) {
         return new Reader(new StoreSection("consul", section)).settings();
     }
@@ -85,7 +86,7 @@ record ConsulSettings(
                     URI uri = new URI(url);
                     return address("url", uri.getScheme(), UrlHost.of(uri), PORT);
                 } catch (URISyntaxException _) {
-                    throw section.wrong("url", "'" + url + "' is not a URL");
+                    throw section.wrong("url", "'" + url + "' is not a valid URL");
                 }
             }
             String host = section.text("host");
@@ -99,21 +100,22 @@ record ConsulSettings(
                         place,
                         section.port("port", PORT));
             } catch (URISyntaxException _) {
-                throw section.wrong("host", "'" + given + "' is not host or host:port");
+                throw section.wrong("host", "'" + given + "' is not a valid host or host:port");
             }
         }
 
         private URI address(
-                String key, @Nullable String scheme, @Nullable UrlHost place, int standardPort) {
+                String key, @Nullable String scheme, @Nullable UrlHost place, int defaultPort) {
             if (scheme == null || !scheme.matches("(?i)https?")) {
                 throw section.wrong(key.equals("url") ? key : "scheme", "must be http or https");
             }
             if (place == null || place.port() > 65_535) {
-                throw section.wrong(key, "'" + section.text(key) + "' names no host and port");
+                throw section.wrong(
+                        key, "'" + section.text(key) + "' does not contain a valid host and port");
             }
             String lower = scheme.toLowerCase(Locale.ROOT);
             String host = place.host().indexOf(':') < 0 ? place.host() : "[" + place.host() + "]";
-            int port = place.port() < 0 ? standardPort : place.port();
+            int port = place.port() < 0 ? defaultPort : place.port();
             return URI.create(lower + "://" + host + ":" + port);
         }
 
@@ -122,7 +124,7 @@ record ConsulSettings(
             if (interval != null && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))+")) {
                 throw section.wrong(
                         "service_check_interval",
-                        "'" + interval + "' is not a time with its unit, as 5s or 1m");
+                        "'" + interval + "' is not a duration with a unit, such as 5s or 1m");
             }
             return new Service(
                     section.list("service_tags"),
@@ -130,10 +132,10 @@ record ConsulSettings(
                     section.text("service_check_tls_server_name"));
         }
 
-        private Consistency word(String key, Consistency standard) {
+        private Consistency word(String key, Consistency defaultValue) {
             String text = section.text(key);
             if (text == null) {
-                return standard;
+                return defaultValue;
             }
             for (Consistency word : Consistency.values()) {
                 if (word.name().equalsIgnoreCase(text)) {

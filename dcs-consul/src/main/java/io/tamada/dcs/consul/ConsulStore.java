@@ -19,11 +19,11 @@ import org.kiwiproject.consul.model.kv.TxResponse;
 import org.kiwiproject.consul.model.kv.Value;
 import org.kiwiproject.consul.option.ConsistencyMode;
 
-/// One cluster's keys in Consul. Each write is one transaction, also where a key passes from one
-/// session to another.
+/// Stores one cluster's keys in Consul. Each write is one transaction, including the move of a key
+/// to another session.
 final class ConsulStore implements KeyValueStore {
 
-    private static final String CLOSED = "this store is closed";
+    private static final String CLOSED = "the DCS client is closed";
     private static final int ROLLED_BACK = 409;
     private static final Revision GONE = new Revision("gone");
 
@@ -44,8 +44,8 @@ final class ConsulStore implements KeyValueStore {
     private final @Nullable ServiceRegistration service;
     private volatile boolean closed;
 
-    /// @param sessionName what our sessions are called, for people
-    /// @param service null for a store that registers none
+    /// @param sessionName the display name of this client's sessions
+    /// @param service null if no service is registered
     ConsulStore(
             KeyPaths paths,
             ConsulSettings settings,
@@ -77,7 +77,7 @@ final class ConsulStore implements KeyValueStore {
             return new Range.Unknown(CLOSED);
         }
         return switch (agent.tree(keys.prefix(), readMode, by)) {
-            case Answer.Silent(String problem, _) -> new Range.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered when answered.status() == 404 -> empty(by);
             case Answer.Answered<List<Value>> answered -> {
                 List<Entry> entries = keys.entries(answered.status(), answered.value());
@@ -88,11 +88,11 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
-    /// From a list Consul leaves out what the token may not read, so that a cluster that is hidden
-    /// looks like one that isn't there. Asked for a single key it says which of the two it is.
+    /// Consul omits keys that the token cannot read from a list, so a hidden cluster looks like a
+    /// missing one. A request for a single key distinguishes the two.
     private Range empty(Deadline by) throws InterruptedException {
         return switch (agent.key(keys.prefix(), readMode, by)) {
-            case Answer.Silent(String problem, _) -> new Range.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered ->
                     answered.status() == 404
                             ? new Range.Seen(List.of())
@@ -135,8 +135,8 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
-    /// Consul gives a key of one session to another only after it was freed: where it is another's,
-    /// it is deleted and created within one transaction.
+    /// Consul moves a key to another session only after it is released. If another session owns the
+    /// key, it is deleted and recreated in one transaction.
     private WriteResult owned(
             String key, String value, Precondition when, String session, Deadline by)
             throws InterruptedException {
@@ -155,7 +155,7 @@ final class ConsulStore implements KeyValueStore {
                 : first;
     }
 
-    /// @param index -1 for no guard
+    /// @param index -1 for no condition
     private static Transaction guarded(String path, long index) {
         Transaction transaction = new Transaction(path);
         return index < 0 ? transaction : transaction.requireIndex(index);
@@ -177,9 +177,9 @@ final class ConsulStore implements KeyValueStore {
                 return guarded;
             }
         }
-        // It may be gone, which is as good as deleted.
+        // Deleting a missing key succeeds.
         return switch (agent.key(path, ConsistencyMode.CONSISTENT, by)) {
-            case Answer.Silent(String problem, _) -> new WriteResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
             case Answer.Answered<List<Value>> answered when answered.status() == 404 ->
                     new WriteResult.Applied(GONE);
             case Answer.Answered<List<Value>> answered ->
@@ -204,7 +204,7 @@ final class ConsulStore implements KeyValueStore {
             return new WriteResult.Unknown(CLOSED);
         }
         return switch (agent.commit(transaction, by)) {
-            case Answer.Silent(String problem, _) -> new WriteResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
             case Answer.Answered<TxResponse> answered when answered.isOk() ->
                     done(transaction.written(answered.value()));
             case Answer.Answered<TxResponse> answered when !answered.isRefusal() ->
@@ -222,14 +222,14 @@ final class ConsulStore implements KeyValueStore {
                         : answered.problem());
     }
 
-    /// @param index of the change; null when it is not known
+    /// @param index the index of the change; null if unknown
     private WriteResult done(@Nullable Long index) {
         watch.wrote(index);
         return new WriteResult.Applied(index == null ? GONE : Revision.of(index));
     }
 
-    /// A resent transaction was refused, perhaps because its first copy had been applied. The key
-    /// tells, unless somebody else has written it since.
+    /// Handles the refusal of a resent transaction, whose first copy may have been applied. The key
+    /// shows whether it was, unless another client has written it since.
     private WriteResult readBack(
             Transaction transaction, Answer.Answered<TxResponse> refusal, Deadline by)
             throws InterruptedException {
@@ -242,14 +242,13 @@ final class ConsulStore implements KeyValueStore {
                 if (transaction.wrote(found)) {
                     return done(found.getModifyIndex());
                 }
-                // A first copy that is still on its way meets the same objection.
+                // A first copy that is still in transit is refused for the same reason.
                 if (transaction.leftUntouched(found) && refusal.status() == ROLLED_BACK) {
                     return refused(refusal);
                 }
             }
         }
-        return new WriteResult.Unknown(
-                "the answer was lost, and the write was refused when it was sent again");
+        return new WriteResult.Unknown("the response was lost, and the retried write was refused");
     }
 
     private static String reason(String objection) {
@@ -260,7 +259,7 @@ final class ConsulStore implements KeyValueStore {
         return new WriteResult.Refused("the key was changed");
     }
 
-    /// 0 for a token that is none of ours.
+    /// Returns 0 for a revision that is not a Consul index.
     private static long index(Revision revision) {
         String text = revision.value();
         return text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 0;

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.model.ConsulResponse;
 import org.kiwiproject.consul.model.kv.Value;
 
-/// Tells of changes: a read that Consul answers when something has changed, or after a while, and
-/// another one after that. It runs while somebody listens.
+/// Watches the cluster's keys with consecutive blocking queries. It runs while there is a
+/// subscriber.
 final class ConsulWatch implements AutoCloseable {
 
     private static final Duration WAIT = Duration.ofSeconds(20);
 
-    /// Consul adds up to a sixteenth to what it was asked to wait.
+    /// Consul adds up to one sixteenth to the requested wait time.
     private static final Duration GIVEN_UP = Duration.ofSeconds(25);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -38,14 +38,14 @@ final class ConsulWatch implements AutoCloseable {
     private @Nullable Thread watching;
     private boolean closed;
 
-    /// The last answer; null while nobody answers.
+    /// The last response; null while Consul is unreachable.
     private volatile @Nullable Seen last;
 
-    /// What the answer has to show at least, since we have written it ourselves.
+    /// The index of this client's last write, which a response must include.
     private final AtomicLong written = new AtomicLong();
 
-    /// How many changes of ours have an index that we don't know: only what is asked for after them
-    /// is certain to show them.
+    /// The number of this client's writes with an unknown index. Only a query started after them is
+    /// certain to include them.
     private final AtomicLong unnumbered = new AtomicLong();
 
     ConsulWatch(ConsulAgent agent, Keys keys, TimeSource time) {
@@ -82,19 +82,19 @@ final class ConsulWatch implements AutoCloseable {
         stop();
     }
 
-    /// What was seen, and when the answer came: until then nothing else had changed.
+    /// A response and its arrival time, until which nothing else had changed.
     ///
-    /// @param index to wait from
-    /// @param unnumbered how many such changes had been made when it was asked for
+    /// @param index the index for the next query
+    /// @param unnumbered the number of writes with an unknown index when the query started
     private record Seen(long index, List<Entry> entries, long atNanos, long unnumbered) {
         Map<String, Revision> revisions() {
             return entries.stream().collect(Collectors.toMap(Entry::key, Entry::revision));
         }
     }
 
-    /// We have changed something ourselves.
+    /// Records a write by this client.
     ///
-    /// @param index of the change; null when it isn't known
+    /// @param index the index of the change; null if unknown
     void wrote(@Nullable Long index) {
         if (index == null) {
             unnumbered.incrementAndGet();
@@ -103,7 +103,8 @@ final class ConsulWatch implements AutoCloseable {
         }
     }
 
-    /// All keys by the last answer; null when it is older than that, or lacks what we have written.
+    /// Returns the keys of the last response, or null if it is older than `within` or lacks a write
+    /// by this client.
     @Nullable List<Entry> told(Duration within) {
         Seen seen = last;
         return seen != null
@@ -143,7 +144,7 @@ final class ConsulWatch implements AutoCloseable {
         }
     }
 
-    /// What is seen after a change, or after a while; null when it can't be read.
+    /// Waits for a change or the timeout and returns the keys, or null if the query fails.
     private @Nullable Seen next(Seen seen) throws InterruptedException {
         long changes = unnumbered.get();
         if (!(agent.awaitTree(keys.prefix(), seen.index(), WAIT, Deadline.after(time, GIVEN_UP))
@@ -158,7 +159,7 @@ final class ConsulWatch implements AutoCloseable {
         if (entries == null) {
             return null;
         }
-        // An index that went back is of a Consul that was restored: begin from the start.
+        // The index goes backwards after Consul is restored from a snapshot: start again from zero.
         long told = response.getIndex().longValue();
         long index = told < seen.index() ? 0 : Math.max(1, told);
         return new Seen(index, entries, time.nanos(), changes);

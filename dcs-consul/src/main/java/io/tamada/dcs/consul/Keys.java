@@ -9,20 +9,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.model.kv.Value;
 
-/// Where a cluster's keys lie in Consul: as everywhere, without the leading slash.
+/// Maps a cluster's keys to Consul keys, which have no leading slash.
 record Keys(KeyPaths paths) {
 
     String path(String key) {
         return paths.absolute(key).substring(1);
     }
 
-    /// What all keys begin with.
+    /// The prefix of all keys.
     String prefix() {
         return paths.prefix().substring(1);
     }
 
-    /// The entries of a read; null when it has failed. A 404 is a key that is absent, and for a
-    /// tree also that the token may read none.
+    /// Returns the entries of a read, or null if it failed. A 404 means a missing key; for a tree
+    /// it can also mean that the token cannot read any key.
     @Nullable List<Entry> entries(int status, @Nullable List<Value> values) {
         if (status == 404) {
             return List.of();

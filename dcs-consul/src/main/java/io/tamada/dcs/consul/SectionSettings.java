@@ -12,61 +12,73 @@ final class SectionSettings {
                     StoreSetting.of(
                                     "host",
                                     Kind.TEXT,
-                                    "The agent of Consul to use, as host or host:port.")
+                                    "Address of the Consul agent, as host or host:port.")
                             .or("127.0.0.1:8500"),
-                    StoreSetting.of("port", Kind.PORT, "Its port, where host has none.").or("8500"),
+                    StoreSetting.of(
+                                    "port",
+                                    Kind.PORT,
+                                    "Port of the Consul agent, if host does not include one.")
+                            .or("8500"),
                     StoreSetting.choice(
                                     "scheme",
                                     List.of("http", "https"),
-                                    "Whether connections are encrypted.")
+                                    "Protocol for connections to the Consul agent.")
                             .or("http"),
                     StoreSetting.of(
                             "url",
                             Kind.TEXT,
-                            "The agent as a URL, instead of host, port and scheme."),
+                            "URL of the Consul agent. Overrides host, port and scheme."),
                     StoreSetting.of(
                                     "token",
                                     Kind.TEXT,
-                                    "Of an access list that allows to write our keys, sessions and, with register_service, the service.")
+                                    "ACL token with write access to the cluster's keys and sessions and, with register_service, to the service.")
                             .asSecret()
                             .asReloadable(),
                     StoreSetting.of(
                                     "verify",
                                     Kind.FLAG,
-                                    "Whether the agent's certificate is looked at.")
+                                    "Whether to verify the certificate of the Consul agent.")
                             .or("true"),
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
-                            "Authorities that sign the agent's certificate; standard: those of the Java runtime."),
-                    StoreSetting.of("cert", Kind.TEXT, "Our certificate in PEM."),
+                            "CA certificate file for verifying the Consul agent. Defaults to the Java runtime's trust store."),
+                    StoreSetting.of("cert", Kind.TEXT, "Client certificate file in PEM format."),
                     StoreSetting.of(
-                            "key", Kind.TEXT, "Its key in PEM, not encrypted; standard: in cert."),
-                    StoreSetting.of("dc", Kind.TEXT, "The datacenter; standard: the agent's own."),
+                            "key",
+                            Kind.TEXT,
+                            "Unencrypted client private key file in PEM format. Defaults to cert."),
+                    StoreSetting.of(
+                            "dc",
+                            Kind.TEXT,
+                            "Consul data center. Defaults to the data center of the Consul agent."),
                     StoreSetting.choice(
                                     "consistency",
                                     List.of("default", "consistent", "stale"),
-                                    "How the cluster is read; stale counts as consistent, since the lease rests on what is read.")
+                                    "Consistency mode for reads. The value stale is treated as consistent, because the leader lease depends on what is read.")
                             .or("consistent"),
                     StoreSetting.of(
                             "checks",
                             Kind.LIST,
-                            "Health checks of the agent's node that end our session as soon as they fail, for instance serfHealth: a leader that is merely cut off then learns of its end later than the others, by up to ttl; standard: none."),
+                            "Consul node health checks, such as serfHealth, that invalidate the session as soon as they fail. With checks, a partitioned leader learns that it lost the lease up to ttl later than the other members, which risks split-brain. None by default."),
                     StoreSetting.of(
                                     "register_service",
                                     Kind.FLAG,
-                                    "Whether each member is registered as a service named after the scope, with its role as a tag.")
+                                    "Whether to register each member as a Consul service named after the scope, with its role as a tag.")
                             .or("false"),
-                    StoreSetting.of("service_tags", Kind.LIST, "More tags of the service."),
+                    StoreSetting.of(
+                            "service_tags",
+                            Kind.LIST,
+                            "Additional tags for the registered service."),
                     StoreSetting.of(
                                     "service_check_interval",
                                     Kind.TEXT,
-                                    "How often Consul asks the member's REST API for its health, as 5s or 1m.")
+                                    "Interval at which Consul checks the member's health through the REST API, such as 5s or 1m.")
                             .or("5s"),
                     StoreSetting.of(
                             "service_check_tls_server_name",
                             Kind.TEXT,
-                            "The name that the REST API's certificate has to bear in these checks."));
+                            "Server name that the REST API certificate must match in these health checks."));
 
     private SectionSettings() {}
 }

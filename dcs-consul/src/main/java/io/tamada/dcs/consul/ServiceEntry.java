@@ -16,9 +16,9 @@ import org.kiwiproject.consul.model.agent.ImmutableRegCheck;
 import org.kiwiproject.consul.model.agent.ImmutableRegistration;
 import org.kiwiproject.consul.model.agent.Registration;
 
-/// A member as a service of Consul.
+/// A member's Consul service registration.
 ///
-/// @param checkUrl answers 200 while the member is well and in its role
+/// @param checkUrl returns 200 while the member is healthy and has the registered role
 record ServiceEntry(String address, int port, List<String> tags, String checkUrl) {
 
     private static final Set<String> ROLES = Set.of("primary", "replica", "standby_leader");
@@ -29,14 +29,15 @@ record ServiceEntry(String address, int port, List<String> tags, String checkUrl
         tags = List.copyOf(tags);
     }
 
-    /// What all entries of one member have in common.
+    /// The values shared by all registrations of one member.
     record Template(String scope, String member, ConsulSettings.Service settings, Duration ttl) {
 
         String id() {
             return scope + "/" + member;
         }
 
-        /// From what the member published; null when it isn't to be found as a service.
+        /// Builds the registration from the member's published status. Returns null if the member
+        /// must not be registered.
         @Nullable ServiceEntry of(String json) {
             try {
                 Map<String, @Nullable Object> status = Json.parseObject(json);
@@ -84,7 +85,7 @@ record ServiceEntry(String address, int port, List<String> tags, String checkUrl
         }
     }
 
-    /// A name that DNS can carry.
+    /// Converts the scope to a valid DNS name.
     static String serviceName(String scope) {
         StringBuilder name = new StringBuilder();
         scope.toLowerCase(Locale.ROOT)

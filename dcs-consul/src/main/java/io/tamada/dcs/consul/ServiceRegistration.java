@@ -9,14 +9,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the member registered as it published itself. On the side: nobody waits for it, and what
-/// failed is tried again until it is done. A member at rest writes its entry only once.
+/// Keeps the Consul service in sync with the member's published status. It runs in the background
+/// and retries until it succeeds, because an idle member writes its key only once.
 final class ServiceRegistration implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(ServiceRegistration.class.getName());
     private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final ConsulAgent agent;
     private final ServiceEntry.Template template;
@@ -27,7 +27,7 @@ final class ServiceRegistration implements AutoCloseable {
     private @Nullable ServiceEntry wanted;
     private @Nullable ServiceEntry registered;
 
-    /// False while it isn't known what Consul has: an earlier process may have left an entry.
+    /// False while the state in Consul is unknown: an earlier process may have left a registration.
     private boolean known;
 
     private boolean failing;
@@ -40,7 +40,7 @@ final class ServiceRegistration implements AutoCloseable {
         this.key = KeyPaths.MEMBERS + template.member();
     }
 
-    /// A key was written; null when it was deleted.
+    /// Records a write of a key. The value is null for a deletion.
     synchronized void written(String which, @Nullable String value) {
         if (!which.equals(key)) {
             return;
@@ -51,7 +51,8 @@ final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    /// Consul may have removed the service while the member was away: the next write registers it.
+    /// Makes the next write register the service again, because Consul may have removed it while
+    /// the member was disconnected.
     synchronized void doubt() {
         known = false;
     }
@@ -88,7 +89,7 @@ final class ServiceRegistration implements AutoCloseable {
         } else if (!failing) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the service {0} could not be registered or deregistered: {1}",
+                    "cannot register or deregister the Consul service {0}: {1}",
                     template.id(),
                     problem);
         }
@@ -111,9 +112,9 @@ final class ServiceRegistration implements AutoCloseable {
                                 template.settings().tlsServerName(),
                                 by);
         return switch (answer) {
-            case Answer.Silent(String problem, _) -> problem;
+            case Answer.NoResponse(String problem, _) -> problem;
             case Answer.Answered<String> answered -> {
-                // What isn't registered is as good as deregistered; Consul says 404, or 500.
+                // Deregistering an unknown service succeeds, although Consul returns 404 or 500.
                 boolean unknown =
                         entry == null
                                 && (answered.status() == 404
@@ -123,7 +124,7 @@ final class ServiceRegistration implements AutoCloseable {
         };
     }
 
-    /// Lets a deregistration that is under way come to its end.
+    /// Waits briefly for a deregistration in progress.
     @Override
     public void close() {
         closed.countDown();
@@ -133,7 +134,7 @@ final class ServiceRegistration implements AutoCloseable {
         }
         if (running != null) {
             try {
-                running.join(FAREWELL_MAX);
+                running.join(CLOSE_TIMEOUT);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }

@@ -16,10 +16,10 @@ import org.kiwiproject.consul.model.kv.Value;
 import org.kiwiproject.consul.model.kv.Verb;
 import org.kiwiproject.consul.util.Jackson;
 
-/// Operations on one key or tree, of which all are done or none.
+/// An atomic group of operations on one key or tree.
 ///
 /// A repeatable transaction stores a random number in the key's `Flags`, which Consul and Patroni
-/// do not interpret. It tells this write from another member's write of the same value.
+/// do not interpret. It distinguishes this write from another member's write of the same value.
 final class Transaction {
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -32,7 +32,7 @@ final class Transaction {
     private boolean repeatable;
     private final long mark = RANDOM.nextLong(1, MARK_MAX);
 
-    /// @param path of the key, or the prefix of the tree
+    /// @param path the path of the key, or the prefix of the tree
     Transaction(String path) {
         this.path = path;
     }
@@ -51,12 +51,12 @@ final class Transaction {
         return add(operation(Verb.SET).value(value));
     }
 
-    /// Writes, and makes the key the session's own, if it isn't another's.
+    /// Writes the key and locks it for the session, unless another session holds it.
     Transaction lock(String value, String session) {
         return add(operation(Verb.LOCK).value(value).session(session));
     }
 
-    /// Creates an absent key as the session's own.
+    /// Creates a missing key, locked by the session.
     Transaction createLocked(String value, String session) {
         repeatable = true;
         return compareAndSet(value, 0).lock(value, session);
@@ -70,13 +70,13 @@ final class Transaction {
         return add(operation(Verb.DELETE_TREE));
     }
 
-    /// Goes on if the key exists at this index.
+    /// Requires the key to exist at this index.
     Transaction requireIndex(long index) {
         repeatable = true;
         return add(operation(Verb.CHECK_INDEX).index(BigInteger.valueOf(index)));
     }
 
-    /// Goes on if the key belongs to this session.
+    /// Requires this session to hold the key.
     Transaction requireSession(String session) {
         repeatable = true;
         return add(operation(Verb.CHECK_SESSION).session(session));
@@ -91,8 +91,8 @@ final class Transaction {
         return this;
     }
 
-    /// Whether sending it twice does no harm. Otherwise the second copy could overwrite, delete or
-    /// bring back what another member has changed since the first.
+    /// Whether a duplicate is harmless. Otherwise the second copy could overwrite, delete or
+    /// restore what another member has changed since the first.
     boolean isRepeatable() {
         return repeatable;
     }
@@ -126,15 +126,15 @@ final class Transaction {
                 .equals(Optional.of(BigInteger.valueOf(found.getModifyIndex())));
     }
 
-    /// The index of what the transaction wrote last; null when the answer doesn't tell. Of a
-    /// deletion it tells nothing, only of the conditions before it.
+    /// Returns the index of the transaction's last write, or null if the response lacks it. For a
+    /// deletion, the response contains only the results of the preceding conditions.
     @Nullable Long written(@Nullable TxResponse response) {
         List<Map<String, Value>> results = response == null ? List.of() : response.results();
         Value last = results.isEmpty() || isDeletion() ? null : results.getLast().get("KV");
         return last == null ? null : last.getModifyIndex();
     }
 
-    /// Why it was rolled back, as Consul says it.
+    /// Returns Consul's reason for the rollback.
     static String objection(Answer.Answered<TxResponse> answer) {
         try {
             TxResponse response = Jackson.MAPPER.readValue(answer.error(), TxResponse.class);

@@ -30,11 +30,11 @@ import org.kiwiproject.consul.util.failover.ConsulFailoverInterceptor;
 /// timeout or a broken connection, later calls use new connections: the others may be dead too.
 final class Transport implements AutoCloseable {
 
-    static final String TOO_LATE = "no answer in time";
+    static final String TOO_LATE = "request timed out";
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
-    /// A shorter wait says nothing about the connection.
+    /// A shorter timeout is no evidence that the connection is dead.
     private static final Duration DEAD_AFTER = Duration.ofSeconds(1);
 
     private record Route(Attempt<?> attempt, HttpUrl server) {}
@@ -84,43 +84,43 @@ final class Transport implements AutoCloseable {
 
     <T> Answer<T> send(Call<T> call, Deadline by) throws InterruptedException {
         if (closed) {
-            return new Answer.Silent<>("this store is closed", false);
+            return new Answer.NoResponse<>("the DCS client is closed", false);
         }
         String name = "Consul at " + address;
         HttpUrl server;
         try {
             server = HttpUrl.get(UrlHost.askable(address, by.remaining()).toString());
         } catch (UnresolvedAddressException _) {
-            return new Answer.Silent<>(name + ": not a known host", false);
+            return new Answer.NoResponse<>(name + ": cannot resolve the host name", false);
         }
-        Duration patience = by.remaining();
-        if (!patience.isPositive()) {
-            return new Answer.Silent<>("no time was left", false);
+        Duration timeout = by.remaining();
+        if (!timeout.isPositive()) {
+            return new Answer.NoResponse<>("deadline expired before the request was sent", false);
         }
         Attempt<T> attempt = new Attempt<>(call, name);
         Client used = client();
-        Answer<T> answer = await(used, attempt, server, patience);
-        if (answer instanceof Answer.Silent(String problem, _)) {
+        Answer<T> answer = await(used, attempt, server, timeout);
+        if (answer instanceof Answer.NoResponse(String problem, _)) {
             if (!problem.equals(TOO_LATE)) {
                 used.pool().evictAll();
-            } else if (patience.compareTo(DEAD_AFTER) >= 0) {
+            } else if (timeout.compareTo(DEAD_AFTER) >= 0) {
                 replace(used);
             }
         }
         return answer;
     }
 
-    private <T> Answer<T> await(Client used, Attempt<T> attempt, HttpUrl server, Duration patience)
+    private <T> Answer<T> await(Client used, Attempt<T> attempt, HttpUrl server, Duration timeout)
             throws InterruptedException {
         FutureTask<Answer<T>> task = new FutureTask<>(() -> run(used, attempt, server));
         Thread.ofVirtual().name("consul-call").start(task);
         boolean answered = false;
         try {
-            Answer<T> answer = task.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            Answer<T> answer = task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             answered = true;
             return answer;
         } catch (TimeoutException _) {
-            return new Answer.Silent<>(TOO_LATE, true);
+            return new Answer.NoResponse<>(TOO_LATE, true);
         } catch (ExecutionException e) {
             throw new IllegalStateException("consul-client failed", e.getCause());
         } finally {
@@ -167,7 +167,7 @@ final class Transport implements AutoCloseable {
     private final class Routing extends ConsulFailoverInterceptor {
 
         Routing() {
-            // The strategy that this sets up is never asked.
+            // The strategy that this sets up is never used.
             super(List.of(HostAndPort.fromHost(Consul.DEFAULT_HTTP_HOST)), 1);
         }
 
@@ -196,7 +196,8 @@ final class Transport implements AutoCloseable {
                 return current == null ? request : request.header("X-Consul-Token", current);
             } catch (IllegalArgumentException _) {
                 // That exception quotes the token.
-                throw new IOException("consul.token has a character that HTTP does not allow");
+                throw new IOException(
+                        "consul.token contains a character that is not valid in an HTTP header");
             }
         }
     }

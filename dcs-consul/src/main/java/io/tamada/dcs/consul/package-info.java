@@ -1,4 +1,4 @@
-/// The store on Consul, by its HTTP interface, in Patroni's layout.
+/// The Consul DCS backend, using the HTTP API and Patroni's key layout.
 @NullMarked
 package io.tamada.dcs.consul;
 

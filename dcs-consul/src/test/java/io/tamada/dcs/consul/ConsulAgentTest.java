@@ -53,9 +53,9 @@ class ConsulAgentTest {
         try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", body));
                 ConsulAgent agent = server.client()) {
             assertThat(read(agent))
-                    .isInstanceOf(Answer.Silent.class)
+                    .isInstanceOf(Answer.NoResponse.class)
                     .asString()
-                    .contains("unreadable answer");
+                    .contains("invalid response");
         }
     }
 
@@ -76,7 +76,7 @@ class ConsulAgentTest {
                                 path.equals("/login") ? new Reply("404 Not Found", "") : redirect);
                 ConsulAgent agent = server.client()) {
             assertThat(read(agent))
-                    .isInstanceOf(Answer.Silent.class)
+                    .isInstanceOf(Answer.NoResponse.class)
                     .asString()
                     .contains("redirected to /login");
         }

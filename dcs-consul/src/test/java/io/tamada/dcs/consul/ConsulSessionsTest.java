@@ -40,7 +40,7 @@ class ConsulSessionsTest {
     void a_session_that_a_server_denies_before_it_has_read_its_log_is_not_called_lost()
             throws Exception {
         assertThat(renewed(KNOWN))
-                .isEqualTo(new SessionResult.Unknown("Consul did not know the session yet"));
+                .isEqualTo(new SessionResult.Unknown("Consul has not loaded the session yet"));
         assertThat(renewed("[]")).isInstanceOf(SessionResult.Lost.class);
     }
 }

@@ -34,10 +34,10 @@ class ConsulSettingsTest {
         assertThat(address(Map.of("host", "[::1]", "port", 2))).isEqualTo("http://[::1]:2");
         assertThat(address(Map.of("url", "https://a/"))).isEqualTo("https://a:8500");
         assertThat(address(Map.of("host", "consul_1"))).isEqualTo("http://consul_1:8500");
-        wrong(Map.of("host", "a b"), "host: 'a b' is not host or host:port");
+        wrong(Map.of("host", "a b"), "host: 'a b' is not a valid host or host:port");
         wrong(Map.of("url", "ftp://a"), "url: must be http or https");
         wrong(Map.of("scheme", "ftp"), "scheme: must be http or https");
-        wrong(Map.of("port", 70_000), "port: '70000' is not a port");
+        wrong(Map.of("port", 70_000), "port: '70000' is not a valid port");
     }
 
     @Test
@@ -49,10 +49,10 @@ class ConsulSettingsTest {
         wrong(Map.of("consistency", "perhaps"), "consistency: 'perhaps' is not");
         wrong(
                 Map.of("scheme", "https", "cacert", "/nowhere/ca.pem"),
-                "cacert: /nowhere/ca.pem can't be read");
+                "cacert: /nowhere/ca.pem does not exist or is not readable");
         wrong(
                 Map.of("register_service", true, "service_check_interval", "5"),
-                "service_check_interval: '5' is not a time with its unit");
+                "service_check_interval: '5' is not a duration with a unit");
     }
 
     @Test

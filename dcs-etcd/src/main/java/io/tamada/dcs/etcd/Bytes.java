@@ -2,7 +2,7 @@ package io.tamada.dcs.etcd;
 
 import com.google.protobuf.ByteString;
 
-/// Keys as etcd orders them.
+/// Encodes keys and key ranges for etcd.
 final class Bytes {
 
     private Bytes() {}
@@ -11,7 +11,7 @@ final class Bytes {
         return ByteString.copyFromUtf8(key);
     }
 
-    /// The first key after all that begin with a prefix, which must not end in a byte of 255.
+    /// Returns the end of the range that covers a prefix. The prefix must not end in byte 255.
     static ByteString afterAll(String prefix) {
         byte[] bytes = of(prefix).toByteArray();
         bytes[bytes.length - 1]++;

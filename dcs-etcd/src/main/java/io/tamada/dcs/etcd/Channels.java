@@ -26,18 +26,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to each server that is in use.
+/// Keeps one gRPC channel to each etcd server in use.
 final class Channels implements AutoCloseable {
 
-    /// etcd ends connections of clients that ask for signs of life more often than every 5 s.
-    private static final int SIGN_OF_LIFE_SECONDS = 10;
+    /// etcd disconnects clients that send keepalive pings more often than every 5 s.
+    private static final int KEEPALIVE_SECONDS = 10;
 
-    private static final int SIGN_OF_LIFE_PATIENCE_SECONDS = 3;
+    private static final int KEEPALIVE_TIMEOUT_SECONDS = 3;
     private static final int LOOP_ENDS_WITHIN_MILLIS = 200;
 
-    /// One thread carries all connections. It is our own, because the library's would live on for a
-    /// second after the last use, and a program that ends waits for threads that wait for the
-    /// network.
+    /// One thread serves all connections. The library's shared thread would live for a second after
+    /// its last use, and an exiting JVM waits for threads that are blocked on the network.
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(
                     1,
@@ -46,7 +45,7 @@ final class Channels implements AutoCloseable {
 
     private static final int MESSAGE_BYTES_MAX = 32 << 20;
 
-    /// A few messages a minute need no pool; gRPC's keeps 4 MB.
+    /// A few messages per minute need no pool, and gRPC's pool retains 4 MB.
     private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);
 
     private static final ApplicationProtocolConfig HTTP2 =
@@ -69,10 +68,11 @@ final class Channels implements AutoCloseable {
         this.encrypted = servers.areEncrypted();
     }
 
-    /// The connection to a server; made when it is first used.
+    /// Returns the channel to a server, and creates it on first use.
     ///
-    /// @throws UncheckedIOException when the files for TLS can't be used, or the name is not known
-    /// @throws IllegalStateException when closed
+    /// @throws UncheckedIOException if the TLS files are unusable or the host name cannot be
+    ///   resolved
+    /// @throws IllegalStateException if closed
     ManagedChannel to(Endpoint endpoint, Deadline by) throws InterruptedException {
         ManagedChannel channel = existing(endpoint);
         return channel != null ? channel : opened(endpoint, endpoint.dialed(by));
@@ -85,13 +85,14 @@ final class Channels implements AutoCloseable {
 
     private synchronized @Nullable ManagedChannel existing(Endpoint endpoint) {
         if (closed) {
-            throw new IllegalStateException("this store is closed");
+            throw new IllegalStateException("the DCS client is closed");
         }
         prune();
         return open.get(endpoint);
     }
 
-    /// Closes what servers leave behind that aren't known any more, or are reached in another way.
+    /// Closes the channels of servers that are no longer known, or all channels if TLS was switched
+    /// on or off.
     private void prune() {
         boolean all = encrypted != servers.areEncrypted();
         encrypted = servers.areEncrypted();
@@ -109,8 +110,8 @@ final class Channels implements AutoCloseable {
     private ManagedChannel connect(Endpoint endpoint) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                        .keepAliveTime(SIGN_OF_LIFE_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(SIGN_OF_LIFE_PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .eventLoopGroup(loop)
                         .channelType(NioSocketChannel.class)
@@ -122,7 +123,7 @@ final class Channels implements AutoCloseable {
                 .build();
     }
 
-    /// The files are first read here, so that a member starts while they are being written.
+    /// The files are first read here, so that a member can start while they are being written.
     private SslContext context(PemTls files) {
         if (context == null) {
             try {
@@ -143,8 +144,9 @@ final class Channels implements AutoCloseable {
         return context;
     }
 
-    /// A server is unreachable. With TLS the channel is replaced, so that the next attempt reports
-    /// the result of a new handshake; so is one to an address that may have changed.
+    /// Handles an unreachable server. With TLS the channel is replaced, so that the next attempt
+    /// reports the result of a new handshake. A channel to an address that may have changed is also
+    /// replaced.
     synchronized void unreachable(Endpoint endpoint) {
         ManagedChannel channel =
                 tls == null && !endpoint.needsLookup() ? null : open.remove(endpoint);
@@ -153,8 +155,8 @@ final class Channels implements AutoCloseable {
         }
     }
 
-    /// A server did not answer in time: whatever comes over this connection now is of no use, and
-    /// another one may do better.
+    /// Closes the channel of a server that timed out. Late responses are useless, and a new
+    /// connection may work.
     synchronized void drop(Endpoint endpoint) {
         ManagedChannel channel = open.remove(endpoint);
         if (channel != null) {

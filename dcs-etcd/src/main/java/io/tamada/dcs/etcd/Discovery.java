@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Learns of other servers from the member list: after the first answer, when another server has
-/// taken over, and every few minutes. The request runs on its own thread, so that a slow list does
-/// not use up the time of a lease renewal.
+/// Discovers other servers from the etcd member list: after the first response, after switching to
+/// another server, and every few minutes. The request runs on its own thread, so that a slow
+/// response does not delay a lease renewal.
 final class Discovery {
 
     static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
@@ -38,13 +38,13 @@ final class Discovery {
         this.finishedAt = time.nanos();
     }
 
-    /// Asks a server for the client URLs of the voting members.
+    /// Requests the client URLs of the voting members from a server.
     interface MemberList {
-        /// @return empty when the server does not tell
+        /// @return empty if the server does not provide them
         List<String> clientUrls(Deadline by) throws InterruptedException;
     }
 
-    /// A server has just answered a call.
+    /// Records that a server has just responded to a call.
     ///
     /// @param by the deadline of that call
     void answered(Endpoint server, MemberList list, Deadline by) throws InterruptedException {
@@ -84,7 +84,7 @@ final class Discovery {
         running = false;
         finishedAt = time.nanos();
         if (found.isEmpty()) {
-            // A user who may not see the list goes on with the known servers.
+            // A user without permission to read the list continues with the known servers.
             interval = retryInterval;
             Duration doubled = retryInterval.multipliedBy(2);
             retryInterval = doubled.compareTo(REFRESH_INTERVAL) < 0 ? doubled : REFRESH_INTERVAL;
@@ -99,9 +99,9 @@ final class Discovery {
         List<Endpoint> found = new ArrayList<>();
         for (String url : urls) {
             try {
-                found.add(Endpoint.ofUrl(url, Endpoint.STANDARD_PORT));
+                found.add(Endpoint.ofUrl(url, Endpoint.DEFAULT_PORT));
             } catch (IllegalArgumentException _) {
-                // A Unix-domain socket, or nothing that we understand.
+                // A Unix-domain socket or an unsupported URL.
             }
         }
         return found;

@@ -8,37 +8,37 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.channels.UnresolvedAddressException;
 
-/// Where an etcd server answers clients.
+/// The client address of an etcd server.
 record Endpoint(String host, int port) {
 
-    static final int STANDARD_PORT = 2379;
+    static final int DEFAULT_PORT = 2379;
 
     /// Reads `host`, `host:port` or `[address]:port`.
     ///
     /// @throws IllegalArgumentException for anything else
-    static Endpoint parse(String text, int standardPort) {
+    static Endpoint parse(String text, int defaultPort) {
         // As in Patroni, the port of an IPv6 address without brackets follows the last colon.
         String bracketed = text.strip().replaceFirst("^([^\\[]*:.*[^:]):(\\d+)$", "[$1]:$2");
-        return ofUri("etcd://" + bracketed, standardPort);
+        return ofUri("etcd://" + bracketed, defaultPort);
     }
 
     /// Reads `http://host:port`, whatever the scheme.
     ///
     /// @throws IllegalArgumentException for anything else
-    static Endpoint ofUrl(String text, int standardPort) {
-        return ofUri(text.strip(), standardPort);
+    static Endpoint ofUrl(String text, int defaultPort) {
+        return ofUri(text.strip(), defaultPort);
     }
 
-    private static Endpoint ofUri(String uri, int standardPort) {
+    private static Endpoint ofUri(String uri, int defaultPort) {
         try {
             UrlHost place = UrlHost.of(new URI(uri));
             if (place != null && place.port() != 0 && place.port() <= 65_535) {
-                return new Endpoint(place.host(), place.port() < 0 ? standardPort : place.port());
+                return new Endpoint(place.host(), place.port() < 0 ? defaultPort : place.port());
             }
         } catch (URISyntaxException e) {
-            // Said below, in our words.
+            // Reported below.
         }
-        throw new IllegalArgumentException("is not host:port");
+        throw new IllegalArgumentException("is not a valid host:port");
     }
 
     /// True for a name with an underscore, which neither gRPC nor the JDK's HTTP client accepts.
@@ -46,9 +46,9 @@ record Endpoint(String host, int port) {
         return host.contains("_");
     }
 
-    /// This server as the clients accept it: by its address where [#needsLookup()].
+    /// Returns this server in a form that the clients accept: by IP address if [#needsLookup()].
     ///
-    /// @throws UncheckedIOException when the name is not resolved in time
+    /// @throws UncheckedIOException if the name is not resolved in time
     Endpoint dialed(Deadline by) throws InterruptedException {
         if (!needsLookup()) {
             return this;
@@ -57,7 +57,7 @@ record Endpoint(String host, int port) {
             URI address = UrlHost.askable(URI.create("etcd://" + this), by.remaining());
             return ofUri(address.toString(), port);
         } catch (UnresolvedAddressException e) {
-            throw new UncheckedIOException("the host name is not known", new IOException(e));
+            throw new UncheckedIOException("cannot resolve the host name", new IOException(e));
         }
     }
 

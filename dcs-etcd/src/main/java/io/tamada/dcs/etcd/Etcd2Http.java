@@ -23,16 +23,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Requests by version 2 of etcd's interface to whichever server answers, each with a deadline.
+/// Sends etcd v2 API requests to any server that responds, each with a deadline.
 ///
-/// What may have been carried out is asked for again only where a second time does no harm.
+/// A request that may have been applied is retried only if a duplicate is harmless.
 final class Etcd2Http implements AutoCloseable {
 
     private static final Duration CONNECTING = Duration.ofSeconds(1);
     private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
     private static final Duration SHORTEST_TRY = Duration.ofMillis(300);
-    private static final Etcd2Reply.Silent CLOSED =
-            new Etcd2Reply.Silent("this store is closed", false);
+    private static final Etcd2Reply.NoResponse CLOSED =
+            new Etcd2Reply.NoResponse("the DCS client is closed", false);
 
     private final Servers servers;
     private final Discovery discovery;
@@ -42,7 +42,7 @@ final class Etcd2Http implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Login login;
 
-    /// @throws IllegalArgumentException when the files for TLS can't be used
+    /// @throws IllegalArgumentException if the TLS files are unusable
     Etcd2Http(EtcdSettings settings, TimeSource time) {
         this.servers = new Servers(settings.endpoints(), settings.tls() != null);
         this.discovery = new Discovery(servers, settings.discovers(), time);
@@ -56,18 +56,18 @@ final class Etcd2Http implements AutoCloseable {
         this.line = new HttpLine(tls == null ? null : tls.renewingContext(), CONNECTING);
     }
 
-    /// Says who we are as the changed settings do; their other values are not looked at.
+    /// Applies the credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
         login = changed.login();
     }
 
-    /// Asks what changes nothing, again and again while nobody answers.
+    /// Sends a read request, and retries until a server responds or the deadline passes.
     Etcd2Reply read(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
         return call(new Call("GET", path, query, null), true, by);
     }
 
-    /// Changes a key. Nothing that a server may have seen is sent again.
+    /// Changes a key. A request that a server may have received is never resent.
     ///
     /// @param value null for none
     Etcd2Reply write(
@@ -84,14 +84,17 @@ final class Etcd2Http implements AutoCloseable {
             String method, String path, Map<String, String> query, @Nullable String value) {}
 
     private Etcd2Reply call(Call call, boolean harmless, Deadline by) throws InterruptedException {
-        Etcd2Reply reply = new Etcd2Reply.Silent("there was no time left to ask", false);
+        Etcd2Reply reply =
+                new Etcd2Reply.NoResponse("deadline expired before the request was sent", false);
         while (!by.hasPassed()) {
             if (lookup != null) {
                 lookup.require(by);
             }
             List<Endpoint> order = servers.inOrder();
             if (order.isEmpty()) {
-                reply = new Etcd2Reply.Silent("DNS names no server", false);
+                reply =
+                        new Etcd2Reply.NoResponse(
+                                "no etcd servers found in DNS SRV records", false);
             }
             int tries = order.isEmpty() ? 0 : Math.max(2, order.size());
             for (int i = 0; i < tries && !by.hasPassed(); i++) {
@@ -105,7 +108,7 @@ final class Etcd2Http implements AutoCloseable {
                 }
             }
             if (lookup != null) {
-                lookup.nobodyAnswered();
+                lookup.noServerResponded();
             }
             long pause = Math.min(by.remaining().toMillis(), ROUND_PAUSE.toMillis());
             if (closed.await(pause, TimeUnit.MILLISECONDS)) {
@@ -116,8 +119,9 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     private static Etcd2Reply prevailing(Etcd2Reply earlier, Etcd2Reply later) {
-        return earlier instanceof Etcd2Reply.Silent before && later instanceof Etcd2Reply.Silent now
-                ? new Etcd2Reply.Silent(
+        return earlier instanceof Etcd2Reply.NoResponse before
+                        && later instanceof Etcd2Reply.NoResponse now
+                ? new Etcd2Reply.NoResponse(
                         TlsFailures.prevailing(before.problem(), now.problem()), now.sent())
                 : later;
     }
@@ -129,23 +133,23 @@ final class Etcd2Http implements AutoCloseable {
 
     private static boolean mayGoOn(Etcd2Reply reply, boolean harmless) {
         return switch (reply) {
-            case Etcd2Reply.Silent(_, boolean sent) -> harmless || !sent;
-            case Etcd2Reply.Answered answered -> harmless && answered.isInTrouble();
+            case Etcd2Reply.NoResponse(_, boolean sent) -> harmless || !sent;
+            case Etcd2Reply.Answered answered -> harmless && answered.isServerError();
         };
     }
 
     private Etcd2Reply attempt(Endpoint server, Call call, Deadline by)
             throws InterruptedException {
-        Duration patience = by.remaining();
+        Duration timeout = by.remaining();
         Etcd2Reply reply = once(server, call, by);
         switch (reply) {
-            case Etcd2Reply.Answered answered when !answered.isInTrouble() -> {
+            case Etcd2Reply.Answered answered when !answered.isServerError() -> {
                 servers.prefer(server);
                 discovery.answered(server, within -> clientUrls(server, within), by);
             }
             case Etcd2Reply.Answered _ -> servers.leave(server);
-            case Etcd2Reply.Silent(_, boolean sent) -> {
-                if (!sent || patience.compareTo(CONNECTING) >= 0) {
+            case Etcd2Reply.NoResponse(_, boolean sent) -> {
+                if (!sent || timeout.compareTo(CONNECTING) >= 0) {
                     servers.leave(server);
                 }
             }
@@ -160,7 +164,7 @@ final class Etcd2Http implements AutoCloseable {
                 : List.of();
     }
 
-    /// Waits for a change, which one server answers when there is one.
+    /// Long-polls one server for a change.
     Etcd2Reply await(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
         List<Endpoint> order = servers.inOrder();
@@ -172,7 +176,7 @@ final class Etcd2Http implements AutoCloseable {
             Call call = new Call("GET", path, query, null);
             return reply(server, line.listen(request(server.dialed(by), call), by));
         } catch (UncheckedIOException e) {
-            return new Etcd2Reply.Silent(server + ": " + e.getMessage(), false);
+            return new Etcd2Reply.NoResponse(server + ": " + e.getMessage(), false);
         }
     }
 
@@ -180,7 +184,7 @@ final class Etcd2Http implements AutoCloseable {
         try {
             return reply(server, line.send(request(server.dialed(by), call), by));
         } catch (UncheckedIOException e) {
-            return new Etcd2Reply.Silent(server + ": " + e.getMessage(), false);
+            return new Etcd2Reply.NoResponse(server + ": " + e.getMessage(), false);
         }
     }
 
@@ -206,7 +210,7 @@ final class Etcd2Http implements AutoCloseable {
     private static Etcd2Reply reply(Endpoint server, HttpLine.Reply reply) {
         return switch (reply) {
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
-                    new Etcd2Reply.Silent(server + ": " + problem, sent);
+                    new Etcd2Reply.NoResponse(server + ": " + problem, sent);
             case HttpLine.Reply.Answered answered ->
                     new Etcd2Reply.Answered(
                             server,
@@ -232,7 +236,7 @@ final class Etcd2Http implements AutoCloseable {
                         .collect(Collectors.joining("&", start, ""));
     }
 
-    /// The address of a key or folder.
+    /// Returns the URL path of a key or directory.
     static String keys(String path) {
         return Arrays.stream(path.split("/", -1))
                 .map(part -> escaped(part).replace("+", "%20"))
@@ -247,9 +251,9 @@ final class Etcd2Http implements AutoCloseable {
         return time;
     }
 
-    /// Waits for a while.
+    /// Sleeps for the given time.
     ///
-    /// @return whether this was closed meanwhile
+    /// @return whether this client was closed in the meantime
     boolean closesWithin(Duration pause) throws InterruptedException {
         return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     }

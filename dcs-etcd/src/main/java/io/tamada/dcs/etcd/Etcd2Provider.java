@@ -3,13 +3,13 @@ package io.tamada.dcs.etcd;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.DistributedConfigStore;
 
-/// Opens a store on etcd by version 2 of its interface, from the `etcd` section. Servers of release
-/// 3.5 and before have it, when they are told `--enable-v2`.
+/// The DCS provider for the etcd v2 API, configured by the `etcd` section. It requires etcd 3.5 or
+/// earlier, started with `--enable-v2`.
 public final class Etcd2Provider extends EtcdProvider {
 
     static final String SECTION = "etcd";
 
-    /// Found by `ServiceLoader`.
+    /// Called by `ServiceLoader`.
     public Etcd2Provider() {
         super(SECTION, true);
     }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What came of a request by version 2 of etcd's interface.
+/// The result of an etcd v2 API request.
 sealed interface Etcd2Reply {
 
-    /// What etcd says of a key that isn't there.
+    /// The etcd error code for a missing key.
     int NO_SUCH_KEY = 100;
 
-    /// A server answered.
+    /// A response from a server.
     ///
-    /// @param tree the body; empty for one that is no JSON object
-    /// @param index of the newest change that the server knew of; 0 when it isn't told
+    /// @param tree the body; empty if it is not a JSON object
+    /// @param index the index of the latest change known to the server; 0 if not reported
     record Answered(Endpoint server, int status, Map<String, @Nullable Object> tree, long index)
             implements Etcd2Reply {
 
@@ -22,43 +22,42 @@ sealed interface Etcd2Reply {
             return status == 200 || status == 201;
         }
 
-        /// The key was not as it was required to be, and nothing was done.
+        /// True if the precondition failed and nothing was changed.
         boolean isRefusal() {
             return status == 412 || error() == NO_SUCH_KEY;
         }
 
-        /// The server can't do its work at present; what was asked of it may be done all the same.
-        boolean isInTrouble() {
+        /// True for a server error. The request may still have been applied.
+        boolean isServerError() {
             return status >= 500;
         }
 
-        /// etcd's own number of what was wrong; 0 for none.
+        /// The etcd error code; 0 for none.
         int error() {
             return tree.get("errorCode") instanceof Long code ? code.intValue() : 0;
         }
 
-        /// The key or folder that it is about; null for none.
+        /// The key or directory in the response; null for none.
         @Nullable Node node() {
             return Node.of(tree.get("node"));
         }
 
-        /// In one line.
+        /// Describes the error in one line.
         String problem() {
             if (status == 404 && tree.isEmpty()) {
                 return server
-                        + " doesn't speak version 2 of etcd's interface: servers before 3.6 do when"
-                        + " started with --enable-v2; the section etcd3 uses version 3";
+                        + " does not serve the etcd v2 API; start etcd (before 3.6) with --enable-v2, or use the etcd3 section";
             }
             Object message = tree.get("message");
             Object cause = tree.get("cause");
             return server
-                    + " answered "
+                    + " returned HTTP "
                     + status
                     + (message == null ? "" : ": " + message)
                     + (cause == null || cause.equals("") ? "" : " (" + cause + ")");
         }
 
-        /// In an answer about the servers, where they answer clients.
+        /// The client URLs in a member list response.
         List<String> clientUrls() {
             List<String> urls = new ArrayList<>();
             if (tree.get("members") instanceof List<?> members) {
@@ -73,17 +72,17 @@ sealed interface Etcd2Reply {
         }
     }
 
-    /// Nobody answered, or not in time.
+    /// No response arrived before the deadline, or the connection failed.
     ///
-    /// @param sent false when it is certain that no server has seen the request
-    record Silent(String problem, boolean sent) implements Etcd2Reply {}
+    /// @param sent false if it is certain that no server received the request
+    record NoResponse(String problem, boolean sent) implements Etcd2Reply {}
 
-    /// A key, or a folder of them.
+    /// A key or a directory.
     ///
-    /// @param modified changes with every write, renewals included
-    /// @param created changes when the key is created or overwritten without a condition, and stays
-    ///   when it is renewed or exchanged
-    /// @param expires whether it lives for a time
+    /// @param modified changes with every write, including renewals
+    /// @param created changes when the key is created or overwritten unconditionally, but not on a
+    ///   renewal or compare-and-swap
+    /// @param expires whether the key has a TTL
     record Node(
             String path,
             @Nullable String value,

@@ -31,12 +31,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster in etcd by version 2 of its interface, which has no sessions: each key has a time of
-/// its own to live.
+/// Stores one cluster through the etcd v2 API, which has no sessions: each key has its own TTL.
 ///
-/// A renewal gives a key its time anew without telling those who watch. It names the revision that
-/// the key had after the last one, so that it never prolongs what somebody else wrote. The index at
-/// which the leader key was created tells one lease from the next.
+/// A renewal resets the TTL without notifying watchers. It is conditional on the revision from the
+/// previous renewal, so it never extends a key that another client wrote. The creation index of the
+/// leader key identifies a lease.
 final class Etcd2Store implements DistributedConfigStore {
 
     private static final DcsCapabilities CAPABILITIES =
@@ -50,10 +49,10 @@ final class Etcd2Store implements DistributedConfigStore {
 
     private static final String LEADER = KeyPaths.key(DcsKey.LEADER);
 
-    /// The revision of what has none.
+    /// The revision reported for a key that does not exist.
     private static final Revision GONE = new Revision("gone");
 
-    /// All reads go through the servers' log: they show every write that was applied before.
+    /// Quorum reads go through etcd's log, so they include every earlier write.
     private static final Map<String, String> EVERYTHING =
             Map.of("recursive", "true", "quorum", "true");
 
@@ -64,16 +63,16 @@ final class Etcd2Store implements DistributedConfigStore {
     private final ClusterDecoder decoder = new ClusterDecoder();
     private volatile Duration ttl;
 
-    /// Whether our member entry was written, and has not been found gone since.
+    /// Whether the member key was written and has not been found missing since.
     private volatile boolean published;
 
-    /// The last receipt: each renewal gives the leader key another revision.
+    /// The latest grant. Each renewal changes the revision of the leader key.
     private volatile @Nullable LeaseGrant last;
 
-    /// Whether a renewal got no answer: then the key may have another revision than we know of.
+    /// Whether a renewal got no response, so that the key's revision may differ from the known one.
     private volatile boolean inDoubt;
 
-    /// @param member who we are; null for a tool
+    /// @param member the local member; null for a tool
     Etcd2Store(Etcd2Http http, KeyPaths paths, @Nullable MemberName member, Duration ttl) {
         this.http = http;
         this.paths = paths;
@@ -92,7 +91,7 @@ final class Etcd2Store implements DistributedConfigStore {
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
         return switch (http.read(Etcd2Http.keys(paths.base()), EVERYTHING, by)) {
-            case Etcd2Reply.Silent(String problem, _) -> new ReadResult.Unknown(problem);
+            case Etcd2Reply.NoResponse(String problem, _) -> new ReadResult.Unknown(problem);
             case Answered answered when answered.error() == Etcd2Reply.NO_SUCH_KEY ->
                     new ReadResult.Seen(decoder.decode(List.of()));
             case Answered answered when !answered.isOk() ->
@@ -126,7 +125,7 @@ final class Etcd2Store implements DistributedConfigStore {
             throws InterruptedException {
         Map<String, String> query = new HashMap<>();
         if (!guard(query, when)) {
-            return new WriteResult.Refused("the key was never at this revision");
+            return new WriteResult.Refused("invalid key revision");
         }
         if (entry instanceof DcsEntry.Member(var status)) {
             self.require(status.name());
@@ -147,7 +146,7 @@ final class Etcd2Store implements DistributedConfigStore {
         if (when instanceof Precondition.Absent || !guard(query, when)) {
             return switch (look(KeyPaths.key(key), by)) {
                 case Answered answered when answered.isOk() ->
-                        new WriteResult.Refused("the key is there");
+                        new WriteResult.Refused("the key exists");
                 case Etcd2Reply reply -> deleted(reply);
             };
         }
@@ -184,7 +183,8 @@ final class Etcd2Store implements DistributedConfigStore {
         return Etcd2Http.keys(paths.absolute(key));
     }
 
-    /// @return false for a revision that etcd never gave; it would take zero for no condition
+    /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no
+    ///   condition
     private static boolean guard(Map<String, String> query, Precondition when) {
         switch (when) {
             case Precondition.Absent _ -> query.put("prevExist", "false");
@@ -201,9 +201,9 @@ final class Etcd2Store implements DistributedConfigStore {
 
     private static WriteResult written(Etcd2Reply reply) {
         return switch (reply) {
-            case Etcd2Reply.Silent(String problem, _) -> new WriteResult.Unknown(problem);
+            case Etcd2Reply.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
             case Answered answered when answered.isRefusal() ->
-                    new WriteResult.Refused("the key is not as it was expected to be");
+                    new WriteResult.Refused("the key does not match the write precondition");
             case Answered answered -> {
                 Node node = answered.isOk() ? answered.node() : null;
                 yield node == null
@@ -213,7 +213,7 @@ final class Etcd2Store implements DistributedConfigStore {
         };
     }
 
-    /// What isn't there counts as deleted.
+    /// Deleting a missing key succeeds.
     private static WriteResult deleted(Etcd2Reply reply) {
         return reply instanceof Answered answered && answered.error() == Etcd2Reply.NO_SUCH_KEY
                 ? new WriteResult.Applied(GONE)
@@ -237,12 +237,14 @@ final class Etcd2Store implements DistributedConfigStore {
         if (!isRefusal(created)) {
             return granted(created, request.holder(), wanted);
         }
-        // It may be ours: by an earlier call whose answer was lost, or by an earlier process of
-        // ours, which loses it by this. Names are unique, and both manage the same server.
+        // This member may own the key, through an earlier call whose response was lost or an
+        // earlier agent process. Taking it over is safe: names are unique, and both processes
+        // manage the same server.
         return switch (look(LEADER, by)) {
-            case Etcd2Reply.Silent(String problem, _) -> new LeaseResult.Unknown(problem);
+            case Etcd2Reply.NoResponse(String problem, _) -> new LeaseResult.Unknown(problem);
             case Answered found when found.error() == Etcd2Reply.NO_SUCH_KEY ->
-                    new LeaseResult.Refused("the leader key was somebody's, and is gone");
+                    new LeaseResult.Refused(
+                            "the leader key existed during the attempt and has since been removed");
             case Answered found -> {
                 Node key = found.isOk() ? found.node() : null;
                 if (key == null) {
@@ -269,12 +271,13 @@ final class Etcd2Store implements DistributedConfigStore {
         return reply instanceof Answered answered && answered.isRefusal();
     }
 
-    /// @param wanted the time that was asked for, which is what the key got
+    /// @param wanted the requested TTL, which etcd grants unchanged
     private LeaseResult granted(Etcd2Reply reply, MemberName holder, Duration wanted) {
         return switch (reply) {
-            case Etcd2Reply.Silent(String problem, _) -> new LeaseResult.Unknown(problem);
+            case Etcd2Reply.NoResponse(String problem, _) -> new LeaseResult.Unknown(problem);
             case Answered answered when answered.isRefusal() ->
-                    new LeaseResult.Refused("the leader key belongs to somebody else, or is gone");
+                    new LeaseResult.Refused(
+                            "the leader key is held by another member or no longer exists");
             case Answered answered -> {
                 Node key = answered.isOk() ? answered.node() : null;
                 if (key == null) {
@@ -300,11 +303,11 @@ final class Etcd2Store implements DistributedConfigStore {
         ttl = renewal.ttl();
         LeaseResult result = renewed(renewal, by.within(by.remaining().dividedBy(2)));
         if (result instanceof LeaseResult.Unknown) {
-            // The connection may have been of no use: there is time for another one.
+            // The connection may have been dead. There is time to try another one.
             result = renewed(renewal, by);
         }
         if (result instanceof LeaseResult.Granted && published) {
-            // Whether it is still there, the next look at the cluster tells.
+            // The next read of the cluster shows whether the member key still exists.
             var _ = renew(KeyPaths.key(DcsKey.member(held.holder())), null, renewal.ttl(), by);
         }
         return result;
@@ -323,7 +326,7 @@ final class Etcd2Store implements DistributedConfigStore {
         return result;
     }
 
-    /// The revision that the key of this lease had when we last heard of it.
+    /// Returns the last known revision of this lease's key.
     private Revision revision(LeaseGrant held) {
         LeaseGrant newest = last;
         return newest != null && newest.session().equals(held.session())
@@ -335,9 +338,9 @@ final class Etcd2Store implements DistributedConfigStore {
         Etcd2Reply at(Revision revision) throws InterruptedException;
     }
 
-    /// Changes the leader key if it is still the one of this lease. A refusal may be about a
-    /// revision that an unanswered renewal of ours changed: the key itself tells. While it can't be
-    /// read, nobody knows whose it is.
+    /// Changes the leader key if it still belongs to this lease. After a renewal whose response was
+    /// lost, a refusal may only mean that the revision changed, so the key is read. If it cannot be
+    /// read, its owner is unknown.
     private Etcd2Reply changed(LeaseGrant held, Change change, Deadline by)
             throws InterruptedException {
         Etcd2Reply reply = change.at(revision(held));
@@ -355,9 +358,9 @@ final class Etcd2Store implements DistributedConfigStore {
                 : reply;
     }
 
-    /// Gives a key its time anew.
+    /// Resets the TTL of a key.
     ///
-    /// @param revision that it must have; null for any
+    /// @param revision the required revision; null for any
     private Etcd2Reply renew(String key, @Nullable Revision revision, Duration time, Deadline by)
             throws InterruptedException {
         Map<String, String> query = new HashMap<>();
@@ -387,7 +390,7 @@ final class Etcd2Store implements DistributedConfigStore {
                         by));
     }
 
-    // ---- our own entry
+    // ---- the member key
 
     @Override
     public WriteResult keepSession(Duration wanted, Deadline by) throws InterruptedException {
@@ -404,7 +407,7 @@ final class Etcd2Store implements DistributedConfigStore {
             case WriteResult.Refused _ -> {
                 published = false;
                 yield new WriteResult.Refused(
-                        "the member entry is gone: it has to be written again");
+                        "the member key no longer exists and must be written again");
             }
         };
     }

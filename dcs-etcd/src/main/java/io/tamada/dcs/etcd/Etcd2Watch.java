@@ -12,11 +12,11 @@ import java.util.EnumSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the cluster's keys: a request that etcd answers when one has changed, and another one
-/// after that, which begins where it ended.
+/// Watches the cluster's keys by long polling. Each request starts at the index where the previous
+/// one ended.
 final class Etcd2Watch implements AutoCloseable {
 
-    /// A connection that was lost unnoticed is replaced after so long.
+    /// A connection that was lost without notice is replaced after this time.
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     private static final Duration LOOK = Duration.ofSeconds(3);
@@ -52,7 +52,7 @@ final class Etcd2Watch implements AutoCloseable {
                     subscribers.tell(Hint.CONNECTION);
                 }
                 if (next == 0 && after > 0) {
-                    // What happened before can't be told.
+                    // Earlier changes may have been missed.
                     subscribers.tell(EnumSet.allOf(Hint.class));
                 }
                 next = after;
@@ -65,27 +65,27 @@ final class Etcd2Watch implements AutoCloseable {
         }
     }
 
-    /// The index of the next change; 0 when nobody answers.
+    /// Returns the index of the next change, or 0 if no server responds.
     private long present() throws InterruptedException {
         Map<String, String> query = Map.of("quorum", "true");
         return http.read(Etcd2Http.keys(paths.base()), query, Deadline.after(http.time(), LOOK))
                                 instanceof Answered answered
-                        && !answered.isInTrouble()
+                        && !answered.isServerError()
                 ? answered.index() + 1
                 : 0;
     }
 
     /// Waits for a change.
     ///
-    /// @return the index of the one after it; 0 when the thread is lost
+    /// @return the index to wait for next; 0 if the watch position is lost
     private long follow(long next) throws InterruptedException {
         Map<String, String> query =
                 Map.of("wait", "true", "recursive", "true", "waitIndex", Long.toString(next));
         Deadline by = Deadline.after(http.time(), WAIT);
         return switch (http.await(Etcd2Http.keys(paths.base()), query, by)) {
-            // Nothing has happened.
-            case Etcd2Reply.Silent _ when by.hasPassed() -> next;
-            case Etcd2Reply.Silent _ -> 0;
+            // No change.
+            case Etcd2Reply.NoResponse _ when by.hasPassed() -> next;
+            case Etcd2Reply.NoResponse _ -> 0;
             case Answered answered -> {
                 Etcd2Reply.Node node = answered.isOk() ? answered.node() : null;
                 if (node == null) {

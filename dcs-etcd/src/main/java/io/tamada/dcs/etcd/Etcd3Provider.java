@@ -4,13 +4,13 @@ import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DistributedConfigStore;
 
-/// Opens a store on etcd by its gRPC interface, from the `etcd3` section. The servers have to be of
-/// release 3.3 or later.
+/// The DCS provider for the etcd v3 gRPC API, configured by the `etcd3` section. It requires etcd
+/// 3.3 or later.
 public final class Etcd3Provider extends EtcdProvider {
 
     static final String SECTION = "etcd3";
 
-    /// Found by `ServiceLoader`.
+    /// Called by `ServiceLoader`.
     public Etcd3Provider() {
         super(SECTION, false);
     }

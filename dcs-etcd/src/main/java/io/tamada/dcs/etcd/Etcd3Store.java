@@ -32,14 +32,13 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster's keys in etcd. A session is a lease, and a key belongs to the lease that it was
-/// written with.
+/// Stores one cluster's keys through the etcd v3 API. A session is an etcd lease, and a key belongs
+/// to the lease with which it was written.
 ///
-/// Reads are linearizable: they show every write that was applied before. Every write is a
-/// transaction with its precondition in it.
+/// Reads are linearizable. Every write is a transaction that includes its precondition.
 final class Etcd3Store implements KeyValueStore {
 
-    /// What a server with the usual election time-out of a second grants at least.
+    /// The minimum TTL that etcd grants with the default election timeout of one second.
     private static final Duration TTL_MIN = Duration.ofSeconds(2);
 
     private static final DcsCapabilities CAPABILITIES =
@@ -51,17 +50,18 @@ final class Etcd3Store implements KeyValueStore {
                     true,
                     false);
 
-    private static final String NOT_OWNED = "the key belongs to somebody else, or is gone";
+    private static final String NOT_OWNED =
+            "the key is owned by another session or no longer exists";
 
     private final Etcd3Wire wire;
     private final Keys keys;
-    private final Mirror mirror = new Mirror();
+    private final KeyCache cache = new KeyCache();
     private final Etcd3Watch watch;
 
     Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
         this.wire = wire;
         this.keys = new Keys(paths);
-        this.watch = new Etcd3Watch(wire, keys, mirror);
+        this.watch = new Etcd3Watch(wire, keys, cache);
     }
 
     @Override
@@ -80,24 +80,24 @@ final class Etcd3Store implements KeyValueStore {
     public Range range(Deadline by) throws InterruptedException {
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(keys.first()).setRangeEnd(keys.end()).build();
-        long known = mirror.known();
+        long known = cache.known();
         long askedAt = wire.time().nanos();
         return switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
             case Reply.Answered<RangeResponse>(RangeResponse answer) -> {
                 List<Entry> entries = keys.entries(answer.getKvsList());
-                if (!mirror.read(entries, answer.getHeader().getRevision(), known, askedAt)) {
+                if (!cache.read(entries, answer.getHeader().getRevision(), known, askedAt)) {
                     watch.beginAnew();
                 }
                 yield new Range.Seen(entries);
             }
             case Reply.Denied<RangeResponse>(_, String problem) -> new Range.Unknown(problem);
-            case Reply.Silent<RangeResponse>(String problem) -> new Range.Unknown(problem);
+            case Reply.NoResponse<RangeResponse>(String problem) -> new Range.Unknown(problem);
         };
     }
 
     @Override
     public @Nullable List<Entry> told(Duration within) {
-        return mirror.told(wire.time().nanos(), within);
+        return cache.told(wire.time().nanos(), within);
     }
 
     @Override
@@ -116,16 +116,16 @@ final class Etcd3Store implements KeyValueStore {
         TxnRequest.Builder txn =
                 TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put));
         if (!guard(txn, key, when)) {
-            return new WriteResult.Refused("the key was never at this revision");
+            return new WriteResult.Refused("invalid key revision");
         }
-        return written(txn.build(), "the key is not as it was expected to be", by);
+        return written(txn.build(), "the key does not match the write precondition", by);
     }
 
     @Override
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(deletion(key));
-        // A revision that etcd never gave is met by an absent key only.
+        // Only a missing key satisfies a revision that etcd cannot have issued.
         if (!guard(txn, key, when)) {
             guard(txn, key, Precondition.absent());
         }
@@ -140,9 +140,10 @@ final class Etcd3Store implements KeyValueStore {
                     answer.getSucceeded()
                                     || answer.getResponses(0).getResponseRange().getCount() == 0
                             ? applied(answer)
-                            : new WriteResult.Refused("the key is not as it was expected to be");
+                            : new WriteResult.Refused(
+                                    "the key does not match the write precondition");
             case Reply.Denied<TxnResponse>(_, String problem) -> new WriteResult.Unknown(problem);
-            case Reply.Silent<TxnResponse>(String problem) -> new WriteResult.Unknown(problem);
+            case Reply.NoResponse<TxnResponse>(String problem) -> new WriteResult.Unknown(problem);
         };
     }
 
@@ -153,7 +154,8 @@ final class Etcd3Store implements KeyValueStore {
         return switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
             case Reply.Answered<RangeResponse>(RangeResponse answer) ->
                     isOwned(answer, session)
-                            // Whoever writes it meanwhile, us included, gives it another revision.
+                            // Any concurrent write, including one by this client, changes the
+                            // revision.
                             ? written(
                                     TxnRequest.newBuilder()
                                             .addCompare(
@@ -164,7 +166,8 @@ final class Etcd3Store implements KeyValueStore {
                                     by)
                             : new WriteResult.Refused(NOT_OWNED);
             case Reply.Denied<RangeResponse>(_, String problem) -> new WriteResult.Unknown(problem);
-            case Reply.Silent<RangeResponse>(String problem) -> new WriteResult.Unknown(problem);
+            case Reply.NoResponse<RangeResponse>(String problem) ->
+                    new WriteResult.Unknown(problem);
         };
     }
 
@@ -203,7 +206,7 @@ final class Etcd3Store implements KeyValueStore {
                 .build();
     }
 
-    /// @return false for a revision that etcd never gave
+    /// @return false for a revision that etcd cannot have issued
     private boolean guard(TxnRequest.Builder txn, String key, Precondition when) {
         Compare.Builder compare =
                 Compare.newBuilder()
@@ -238,7 +241,7 @@ final class Etcd3Store implements KeyValueStore {
                     status.getCode() == Status.Code.NOT_FOUND
                             ? new WriteResult.Refused(SESSION_LOST)
                             : new WriteResult.Unknown(problem);
-            case Reply.Silent<TxnResponse>(String problem) -> new WriteResult.Unknown(problem);
+            case Reply.NoResponse<TxnResponse>(String problem) -> new WriteResult.Unknown(problem);
         };
     }
 
@@ -247,7 +250,7 @@ final class Etcd3Store implements KeyValueStore {
         Reply<TxnResponse> reply = wire.call(KVGrpc.getTxnMethod(), request, Repeat.NEVER, by);
         if (reply instanceof Reply.Answered<TxnResponse>(TxnResponse answer)
                 && answer.getSucceeded()) {
-            mirror.wrote(answer.getHeader().getRevision(), askedAt);
+            cache.wrote(answer.getHeader().getRevision(), askedAt);
         }
         return reply;
     }
@@ -260,7 +263,7 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public SessionResult openSession(Duration ttl, Deadline by) throws InterruptedException {
-        // Asked twice, one of the two leases is never used and ends by itself.
+        // If the request is sent twice, one of the two leases stays unused and expires.
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder()
                         .setTTL(Math.max(1, ttl.plusMillis(999).toSeconds()))
@@ -272,7 +275,7 @@ final class Etcd3Store implements KeyValueStore {
                             : new SessionResult.Lost(answer.getError());
             case Reply.Denied<LeaseGrantResponse>(_, String problem) ->
                     new SessionResult.Unknown(problem);
-            case Reply.Silent<LeaseGrantResponse>(String problem) ->
+            case Reply.NoResponse<LeaseGrantResponse>(String problem) ->
                     new SessionResult.Unknown(problem);
         };
     }
@@ -286,9 +289,9 @@ final class Etcd3Store implements KeyValueStore {
         return switch (wire.call(
                 LeaseGrpc.getLeaseKeepAliveMethod(), request, Repeat.HARMLESS, by)) {
             case Reply.Answered<LeaseKeepAliveResponse>(LeaseKeepAliveResponse answer) -> {
-                // A server without a leader among the servers could not have prolonged it, so what
-                // it knows of the keys is no older than an election takes.
-                mirror.answered(answer.getHeader().getRevision(), askedAt);
+                // A server without an etcd leader could not have renewed the lease, so its view of
+                // the keys is at most one election old.
+                cache.answered(answer.getHeader().getRevision(), askedAt);
                 yield answer.getTTL() <= 0
                         ? new SessionResult.Lost(SESSION_LOST)
                         : owned(session(answer.getID(), answer.getTTL()), ownedKey, by);
@@ -297,7 +300,7 @@ final class Etcd3Store implements KeyValueStore {
                     status.getCode() == Status.Code.NOT_FOUND
                             ? new SessionResult.Lost(SESSION_LOST)
                             : new SessionResult.Unknown(problem);
-            case Reply.Silent<LeaseKeepAliveResponse>(String problem) ->
+            case Reply.NoResponse<LeaseKeepAliveResponse>(String problem) ->
                     new SessionResult.Unknown(problem);
         };
     }
@@ -307,7 +310,7 @@ final class Etcd3Store implements KeyValueStore {
         return true;
     }
 
-    /// A lease that lives may have lost its key to somebody who took it: the check comes last.
+    /// Another client may have taken the key from a live lease, so ownership is checked last.
     private SessionResult owned(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         if (ownedKey == null) {
@@ -319,10 +322,12 @@ final class Etcd3Store implements KeyValueStore {
                     answer.getKvsCount() == 1 && answer.getKvs(0).getLease() == number(session.id())
                             ? new SessionResult.Granted(session)
                             : new SessionResult.NotOwner(
-                                    session, "the key belongs to somebody else, or is gone");
+                                    session,
+                                    "the key is owned by another session or no longer exists");
             case Reply.Denied<RangeResponse>(_, String problem) ->
                     new SessionResult.Unknown(problem);
-            case Reply.Silent<RangeResponse>(String problem) -> new SessionResult.Unknown(problem);
+            case Reply.NoResponse<RangeResponse>(String problem) ->
+                    new SessionResult.Unknown(problem);
         };
     }
 
@@ -330,7 +335,7 @@ final class Etcd3Store implements KeyValueStore {
         return new Session(Long.toString(id), Duration.ofSeconds(ttlSeconds));
     }
 
-    /// The number in a token of ours; zero for any other text.
+    /// Parses a lease ID or revision. Returns zero for any other text.
     private static long number(String token) {
         try {
             return Long.parseLong(token);

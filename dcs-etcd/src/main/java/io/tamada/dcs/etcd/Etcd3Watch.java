@@ -11,7 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.Subscribers;
-import io.tamada.dcs.etcd.SignIn.Signed;
+import io.tamada.dcs.etcd.EtcdAuthentication.Signed;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
@@ -25,16 +25,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the cluster's keys over one stream, enters changes into the mirror and passes them on as
-/// hints. A stream that breaks is replaced by one that begins where it ended.
+/// Watches the cluster's keys over one stream, applies changes to the [KeyCache] and delivers them
+/// as hints. A broken stream is replaced with one that resumes at the same revision.
 final class Etcd3Watch implements AutoCloseable {
 
-    private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration ENDS_WITHIN = Duration.ofSeconds(1);
 
-    /// Ends the stream when its server loses the others: it would go on to answer signs of life,
-    /// and tell nothing.
+    /// Ends the stream when its server loses the etcd leader. Otherwise the server would keep
+    /// answering keepalives without reporting changes.
     private static final Metadata NEEDS_LEADER = new Metadata();
 
     static {
@@ -43,16 +43,16 @@ final class Etcd3Watch implements AutoCloseable {
 
     private final Etcd3Wire wire;
     private final Keys keys;
-    private final Mirror mirror;
+    private final KeyCache cache;
     private final Subscribers subscribers = new Subscribers();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile CountDownLatch following = new CountDownLatch(0);
     private @Nullable Thread thread;
 
-    Etcd3Watch(Etcd3Wire wire, Keys keys, Mirror mirror) {
+    Etcd3Watch(Etcd3Wire wire, Keys keys, KeyCache cache) {
         this.wire = wire;
         this.keys = keys;
-        this.mirror = mirror;
+        this.cache = cache;
     }
 
     Subscription add(WakeUps wakeUps) {
@@ -71,7 +71,7 @@ final class Etcd3Watch implements AutoCloseable {
         boolean followed = true;
         try {
             while (!wire.isClosed()) {
-                Signed signed = wire.stream(Deadline.after(wire.time(), CONNECT_PATIENCE));
+                Signed signed = wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT));
                 boolean follows = signed != null && follow(signed);
                 if (follows || followed) {
                     subscribers.tell(Hint.CONNECTION);
@@ -86,18 +86,18 @@ final class Etcd3Watch implements AutoCloseable {
         }
     }
 
-    /// The stream tells of other states than those that the store has now.
+    /// Restarts the stream, because its revisions no longer match those of the etcd cluster.
     void beginAnew() {
         following.countDown();
     }
 
     /// Returns when the stream has ended.
     ///
-    /// @return whether anything could be told over it
+    /// @return whether the watch was established
     private boolean follow(Signed signed) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         following = ended;
-        long known = mirror.known();
+        long known = cache.known();
         Events events = new Events(ended, known);
         StreamObserver<WatchRequest> requests =
                 WatchGrpc.newStub(signed.channel())
@@ -115,8 +115,8 @@ final class Etcd3Watch implements AutoCloseable {
             ended.await();
             return events.opened;
         } finally {
-            mirror.closed();
-            requests.onError(new InterruptedException("the watch ends"));
+            cache.closed();
+            requests.onError(new InterruptedException("watch closed"));
         }
     }
 
@@ -125,7 +125,7 @@ final class Etcd3Watch implements AutoCloseable {
         private final long known;
         private volatile boolean opened;
 
-        /// @param known the state after which they begin; zero for the present one
+        /// @param known the revision after which events start; zero for the current one
         Events(CountDownLatch ended, long known) {
             this.ended = ended;
             this.known = known;
@@ -134,36 +134,37 @@ final class Etcd3Watch implements AutoCloseable {
         @Override
         public void onNext(WatchResponse response) {
             if (response.getCompactRevision() > 0 || response.getCanceled()) {
-                // What happened in between can't be told any more.
-                mirror.lost();
+                // The intermediate events are no longer available.
+                cache.lost();
                 subscribers.tell(EnumSet.allOf(Hint.class));
                 ended.countDown();
                 return;
             }
             if (response.getCreated()) {
-                mirror.opened(known == 0 ? response.getHeader().getRevision() : known);
+                cache.opened(known == 0 ? response.getHeader().getRevision() : known);
                 opened = true;
-                // What was read before may lack what happened before the stream began.
+                // An earlier read may lack changes made before the stream started.
                 subscribers.tell(Hint.CONNECTION);
             }
             Set<Hint> hints = EnumSet.noneOf(Hint.class);
-            List<Mirror.Change> changes = new ArrayList<>();
+            List<KeyCache.Change> changes = new ArrayList<>();
             for (Event event : response.getEventsList()) {
                 KeyValue now = event.getKv();
                 String key = keys.relative(now);
                 if (key != null) {
                     boolean gone = event.getType() == Event.EventType.DELETE;
                     changes.add(
-                            new Mirror.Change(
+                            new KeyCache.Change(
                                     key, now.getModRevision(), gone ? null : keys.entry(now)));
                     hints.add(hint(key, event));
                 }
             }
-            mirror.changed(changes);
+            cache.changed(changes);
             subscribers.tell(hints);
         }
 
-        /// Members come and go; what one that stays tells of itself is mostly its position.
+        /// An update of an existing member key is usually only a new WAL position, not a membership
+        /// change.
         private static Hint hint(String key, Event event) {
             Hint hint = KeyPaths.hint(key);
             boolean stays =
@@ -182,7 +183,7 @@ final class Etcd3Watch implements AutoCloseable {
         }
     }
 
-    /// Ends the stream before its connection can be closed under it.
+    /// Ends the stream before its connection is closed.
     @Override
     public void close() {
         Thread running;

@@ -17,35 +17,35 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Calls to whichever server answers, each with a deadline.
+/// Sends gRPC calls to any etcd server that responds, each with a deadline.
 ///
-/// Nothing is sent before a connection stands, and nothing waits for one longer than the call has
-/// time. What may have been carried out is sent again only where a second time does no harm.
+/// A request is sent only over an established connection, and never waits for one beyond its
+/// deadline. A request that may have been applied is retried only if a duplicate is harmless.
 final class Etcd3Wire implements AutoCloseable {
 
     private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
     private static final Duration SHORTEST_TRY = Duration.ofMillis(300);
 
-    /// A connection over which nothing came for so long is given up.
+    /// A connection without a response for this long is closed.
     private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
 
     private final Servers servers;
     private final Channels channels;
-    private final SignIn signIn;
+    private final EtcdAuthentication authentication;
     private final Discovery discovery;
     private final TimeSource time;
     private final @Nullable ServiceLookup lookup;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /// Says who we are as the changed settings do; their other values are not looked at.
+    /// Applies the credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
-        signIn.use(changed.login());
+        authentication.use(changed.login());
     }
 
     Etcd3Wire(EtcdSettings settings, TimeSource time) {
         this.servers = new Servers(settings.endpoints(), settings.tls() != null);
         this.channels = new Channels(servers, settings.tls());
-        this.signIn = new SignIn(settings.login());
+        this.authentication = new EtcdAuthentication(settings.login());
         this.discovery = new Discovery(servers, settings.discovers(), time);
         this.time = time;
         this.lookup =
@@ -54,32 +54,32 @@ final class Etcd3Wire implements AutoCloseable {
                         : new ServiceLookup(settings.records(), servers, time);
     }
 
-    /// Whether a call that may have been carried out is made once more.
+    /// Whether a call that may have been applied can be retried.
     enum Repeat {
         HARMLESS,
         NEVER
     }
 
-    /// What came of a call.
+    /// The result of a call.
     sealed interface Reply<A> {
         record Answered<A>(A answer) implements Reply<A> {}
 
-        /// The server said no, and nothing was done.
+        /// The server refused the call, and nothing was changed.
         record Denied<A>(Status status, String problem) implements Reply<A> {}
 
-        /// Nobody answered, or nobody knows what was done.
-        record Silent<A>(String problem) implements Reply<A> {}
+        /// No server responded, or the outcome is unknown.
+        record NoResponse<A>(String problem) implements Reply<A> {}
     }
 
-    /// Calls, until there is an answer or the time is over.
+    /// Retries the call until there is a response or the deadline passes.
     <Q, A> Reply<A> call(MethodDescriptor<Q, A> method, Q request, Repeat repeat, Deadline by)
             throws InterruptedException {
-        Reply<A> reply = new Reply.Silent<>("there was no time left to ask");
+        Reply<A> reply = new Reply.NoResponse<>("deadline expired before the request was sent");
         boolean mayGoOn = true;
         while (mayGoOn && !by.hasPassed()) {
             List<Endpoint> order = servers(by);
             if (order.isEmpty()) {
-                reply = new Reply.Silent<>("DNS names no server");
+                reply = new Reply.NoResponse<>("no etcd servers found in DNS SRV records");
             }
             int tries = order.isEmpty() ? 0 : Math.max(2, order.size());
             for (int i = 0; i < tries && mayGoOn && !by.hasPassed(); i++) {
@@ -95,16 +95,17 @@ final class Etcd3Wire implements AutoCloseable {
                 mayGoOn = attempt.mayGoOn();
             }
             if (mayGoOn && lookup != null) {
-                lookup.nobodyAnswered();
+                lookup.noServerResponded();
             }
             mayGoOn = mayGoOn && !pauseBeforeNextRound(by);
         }
-        return closed.getCount() > 0 ? reply : new Reply.Silent<>("this store is closed");
+        return closed.getCount() > 0 ? reply : new Reply.NoResponse<>("the DCS client is closed");
     }
 
     private static <A> Reply<A> prevailing(Reply<A> earlier, Reply<A> later) {
-        return earlier instanceof Reply.Silent<A> before && later instanceof Reply.Silent<A> now
-                ? new Reply.Silent<>(TlsFailures.prevailing(before.problem(), now.problem()))
+        return earlier instanceof Reply.NoResponse<A> before
+                        && later instanceof Reply.NoResponse<A> now
+                ? new Reply.NoResponse<>(TlsFailures.prevailing(before.problem(), now.problem()))
                 : later;
     }
 
@@ -115,13 +116,13 @@ final class Etcd3Wire implements AutoCloseable {
         return servers.inOrder();
     }
 
-    /// @return whether the store was closed meanwhile
+    /// @return whether the client was closed in the meantime
     private boolean pauseBeforeNextRound(Deadline by) throws InterruptedException {
         long millis = Math.min(by.remaining().toMillis(), ROUND_PAUSE.toMillis());
         return closed.await(millis, TimeUnit.MILLISECONDS);
     }
 
-    /// @param mayGoOn whether it can be tried again, here or elsewhere
+    /// @param mayGoOn whether the call can be retried, on this or another server
     private record Attempt<A>(Reply<A> reply, boolean mayGoOn) {}
 
     private <Q, A> Attempt<A> attempt(
@@ -133,33 +134,34 @@ final class Etcd3Wire implements AutoCloseable {
             int triesLeft)
             throws InterruptedException {
         if (closed.getCount() == 0) {
-            return new Attempt<>(new Reply.Silent<>("this store is closed"), false);
+            return new Attempt<>(new Reply.NoResponse<>("the DCS client is closed"), false);
         }
         Deadline share = share(by, triesLeft);
         ManagedChannel channel;
         try {
             channel = channels.to(endpoint, share);
         } catch (UncheckedIOException e) {
-            return new Attempt<>(new Reply.Silent<>(endpoint + ": " + e.getMessage()), true);
+            return new Attempt<>(new Reply.NoResponse<>(endpoint + ": " + e.getMessage()), true);
         }
         if (!isConnected(channel, share)) {
             String problem = endpoint + whyUnreachable(channel, share);
             channels.unreachable(endpoint);
-            return new Attempt<>(new Reply.Silent<>(problem), true);
+            return new Attempt<>(new Reply.NoResponse<>(problem), true);
         }
         Deadline own = repeat == Repeat.HARMLESS ? share : by;
-        Duration patience = own.remaining();
-        Unary.Result<A> result = signIn.call(channel, method, request, own);
+        Duration timeout = own.remaining();
+        Unary.Result<A> result = authentication.call(channel, method, request, own);
         if (result instanceof Unary.Result.Answer<A>(A answer)) {
             servers.prefer(endpoint);
-            discovery.answered(endpoint, within -> signIn.clientUrls(channel, within), by);
+            discovery.answered(endpoint, within -> authentication.clientUrls(channel, within), by);
             return new Attempt<>(new Reply.Answered<>(answer), false);
         }
         Status status = ((Unary.Result.Failure<A>) result).status();
         String problem = endpoint + ": " + Unary.words(status);
-        return switch (Verdict.of(status)) {
+        return switch (FailureKind.of(status)) {
             case DENIED -> {
-                // No call of ours has a precondition that can fail: it is the server's state.
+                // No call made here has a precondition that can fail this way, so the cause is the
+                // server's state.
                 if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
                     servers.leave(endpoint);
                 }
@@ -167,15 +169,15 @@ final class Etcd3Wire implements AutoCloseable {
             }
             case CANNOT_SERVE -> {
                 servers.leave(endpoint);
-                yield new Attempt<>(new Reply.Silent<>(problem), true);
+                yield new Attempt<>(new Reply.NoResponse<>(problem), true);
             }
             case UNKNOWN -> {
                 if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
                     servers.leave(endpoint);
-                } else if (patience.compareTo(DROPPED_AFTER) >= 0) {
+                } else if (timeout.compareTo(DROPPED_AFTER) >= 0) {
                     channels.drop(endpoint);
                 }
-                yield new Attempt<>(new Reply.Silent<>(problem), repeat == Repeat.HARMLESS);
+                yield new Attempt<>(new Reply.NoResponse<>(problem), repeat == Repeat.HARMLESS);
             }
         };
     }
@@ -199,12 +201,10 @@ final class Etcd3Wire implements AutoCloseable {
                         instanceof Unary.Result.Failure<StatusResponse>(Status status)) {
             cause = status.getCause();
         }
-        return TlsFailures.describe(cause)
-                .map(failure -> ": " + failure)
-                .orElse(" can't be reached");
+        return TlsFailures.describe(cause).map(failure -> ": " + failure).orElse(" is unreachable");
     }
 
-    /// Waits until the connection stands.
+    /// Waits until the connection is established.
     private static boolean isConnected(ManagedChannel channel, Deadline by)
             throws InterruptedException {
         ConnectivityState state = channel.getState(true);
@@ -228,19 +228,19 @@ final class Etcd3Wire implements AutoCloseable {
         return true;
     }
 
-    /// A connection for a stream of one's own, which must stand before it is used.
+    /// Returns an established connection for a stream.
     ///
-    /// @return null when no server can be reached in time
-    SignIn.@Nullable Signed stream(Deadline by) throws InterruptedException {
+    /// @return null if no server is reachable in time
+    EtcdAuthentication.@Nullable Signed stream(Deadline by) throws InterruptedException {
         List<Endpoint> order = servers(by);
         for (int i = 0; i < order.size() && closed.getCount() > 0; i++) {
             try {
                 ManagedChannel channel = channels.to(order.get(i), share(by, order.size() - i));
                 if (isConnected(channel, share(by, order.size() - i))) {
-                    return signIn.signed(channel, by);
+                    return authentication.signed(channel, by);
                 }
             } catch (UncheckedIOException e) {
-                // Said by the calls.
+                // Ordinary calls report this error.
             }
         }
         return null;

@@ -9,7 +9,7 @@ import io.tamada.ha.model.ConfigDocument;
 import java.util.List;
 import java.util.Optional;
 
-/// What both versions of etcd's interface have in common: the settings.
+/// The settings handling shared by the etcd v2 and v3 providers.
 abstract class EtcdProvider implements DcsProvider {
 
     private final String section;

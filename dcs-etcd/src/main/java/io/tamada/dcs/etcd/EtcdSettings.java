@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A section of ours, checked.
+/// A validated `etcd` or `etcd3` section.
 ///
-/// @param endpoints the configured ones; at least one, unless there are records
-/// @param records where DNS names the servers; null where they are configured
-/// @param discovers whether other servers are taken from the member list
-/// @param tls null without TLS; with records, what it takes where they ask for it
+/// @param endpoints the configured servers; at least one, unless there are records
+/// @param records the DNS SRV records that list the servers; null if the servers are configured
+/// @param discovers whether other servers are discovered from the member list
+/// @param tls null without TLS; with records, used if they require TLS
 /// @param login null for none
 record EtcdSettings(
         List<Endpoint> endpoints,
@@ -30,53 +30,56 @@ record EtcdSettings(
     /// The settings, for validation and documentation.
     static final List<StoreSetting> DESCRIBED =
             List.of(
-                    StoreSetting.of("hosts", Kind.LIST, "The servers, each as host:port."),
-                    StoreSetting.of("host", Kind.TEXT, "One server, as host:port."),
+                    StoreSetting.of("hosts", Kind.LIST, "List of etcd servers, each as host:port."),
+                    StoreSetting.of("host", Kind.TEXT, "A single etcd server, as host:port."),
                     StoreSetting.of(
                                     "port",
                                     Kind.PORT,
-                                    "Port of servers that are given without one.")
+                                    "Port for servers that are specified without one.")
                             .or("2379"),
                     StoreSetting.of(
-                            "url", Kind.TEXT, "One server, as http://host:port or https://…"),
+                            "url",
+                            Kind.TEXT,
+                            "A single etcd server, as http://host:port or https://host:port."),
                     StoreSetting.of(
                             "srv",
                             Kind.TEXT,
-                            "A domain whose DNS records (SRV) name the servers, used instead of hosts and host."),
+                            "Domain whose DNS SRV records list the etcd servers. Overrides hosts and host."),
                     StoreSetting.of(
                             "srv_suffix",
                             Kind.TEXT,
-                            "What follows a dash in the name of the service, for one domain with several."),
+                            "Suffix appended to the SRV service name after a dash, to distinguish several etcd clusters in one domain."),
                     StoreSetting.of(
                             "proxy",
                             Kind.TEXT,
-                            "A proxy in front of the servers, as a URL: no others are looked for."),
+                            "URL of an etcd proxy. Disables discovery of other servers."),
                     StoreSetting.of(
                                     "use_proxies",
                                     Kind.FLAG,
-                                    "Whether the given servers are proxies: no others are looked for.")
+                                    "Whether the configured servers are proxies. Disables discovery of other servers.")
                             .or("false"),
                     StoreSetting.choice(
                                     "protocol",
                                     List.of("http", "https"),
-                                    "How servers are reached that are not given as a URL.")
+                                    "Protocol for servers that are not specified as a URL.")
                             .or("http"),
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
-                            "Authorities that sign the servers' certificates; standard: those of the Java runtime."),
-                    StoreSetting.of("cert", Kind.TEXT, "Our certificate in PEM."),
-                    StoreSetting.of("key", Kind.TEXT, "Its key in PEM (PKCS 8)."),
-                    StoreSetting.of("username", Kind.TEXT, "Who we are to the servers.")
+                            "CA certificate file for verifying the servers. Defaults to the Java runtime's trust store."),
+                    StoreSetting.of("cert", Kind.TEXT, "Client certificate file in PEM format."),
+                    StoreSetting.of(
+                            "key", Kind.TEXT, "Client private key file in PEM format (PKCS 8)."),
+                    StoreSetting.of("username", Kind.TEXT, "User name for etcd authentication.")
                             .asReloadable(),
-                    StoreSetting.of("password", Kind.TEXT, "Proof of it.")
+                    StoreSetting.of("password", Kind.TEXT, "Password for etcd authentication.")
                             .asSecret()
                             .asReloadable());
 
     /// @param assumed whether this is the version that a URL without a scheme means
     static StoreUrl url(boolean assumed) {
         return new StoreUrl(
-                Endpoint.STANDARD_PORT,
+                Endpoint.DEFAULT_PORT,
                 "host",
                 false,
                 null,
@@ -88,7 +91,7 @@ record EtcdSettings(
         endpoints = List.copyOf(endpoints);
     }
 
-    /// A user and a password, which is never shown.
+    /// A user name and password. The password is never printed.
     record Login(String user, String password) {
         @Override
         public String toString() {
@@ -98,8 +101,9 @@ record EtcdSettings(
 
     /// Reads a section.
     ///
-    /// @param name of the section
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @param name the section name
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static EtcdSettings of(String name, ConfigDocument section) {
         return new Reader(new StoreSection(name, section)).settings();
     }
@@ -144,17 +148,17 @@ record EtcdSettings(
                 }
             }
             if (found.isEmpty()) {
-                throw section.wrong("hosts", "is missing: give hosts, host, url, proxy or srv");
+                throw section.wrong("hosts", "is missing; set hosts, host, url, proxy or srv");
             }
             return found;
         }
 
         private Endpoint endpoint(String key, String text) {
-            int standardPort = section.port("port", Endpoint.STANDARD_PORT);
+            int defaultPort = section.port("port", Endpoint.DEFAULT_PORT);
             try {
                 return text.contains("://")
-                        ? Endpoint.ofUrl(text, Endpoint.STANDARD_PORT)
-                        : Endpoint.parse(text, standardPort);
+                        ? Endpoint.ofUrl(text, Endpoint.DEFAULT_PORT)
+                        : Endpoint.parse(text, defaultPort);
             } catch (IllegalArgumentException e) {
                 throw section.wrong(
                         key, "'" + text.replaceAll("^(\\w+://)?.*@", "$1") + "' " + e.getMessage());
@@ -174,7 +178,7 @@ record EtcdSettings(
             return encrypted ? section.tls(true) : null;
         }
 
-        /// The URL's own user counts where there is one.
+        /// Credentials in the URL take precedence.
         private @Nullable Login login(@Nullable String url) {
             String user = section.exactly("username");
             String password = section.exactly("password");
@@ -187,7 +191,7 @@ record EtcdSettings(
                 return null;
             }
             if (password == null) {
-                throw section.wrong("password", "is missing, and username is given");
+                throw section.wrong("password", "is required when username is set");
             }
             return new Login(user, password);
         }

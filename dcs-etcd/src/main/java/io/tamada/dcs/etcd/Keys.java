@@ -10,27 +10,27 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Where a cluster's keys lie in etcd, and what they say there.
+/// Maps a cluster's keys to and from etcd keys and values.
 record Keys(KeyPaths paths) {
 
-    /// Of a key that belongs to nobody.
+    /// The lease ID of a key without a lease.
     static final long NO_LEASE = 0;
 
     ByteString absolute(String key) {
         return Bytes.of(paths.absolute(key));
     }
 
-    /// The first of all keys of the cluster.
+    /// The start of the cluster's key range.
     ByteString first() {
         return Bytes.of(paths.prefix());
     }
 
-    /// The first key after them.
+    /// The end of the cluster's key range, exclusive.
     ByteString end() {
         return Bytes.afterAll(paths.prefix());
     }
 
-    /// The key as the cluster calls it; null for one that isn't the cluster's.
+    /// Returns the relative key, or null if the key does not belong to the cluster.
     @Nullable String relative(KeyValue found) {
         return paths.relative(found.getKey().toStringUtf8());
     }
@@ -39,7 +39,7 @@ record Keys(KeyPaths paths) {
         return found.stream().map(this::entry).filter(Objects::nonNull).toList();
     }
 
-    /// What a key says; null for one that isn't the cluster's.
+    /// Converts a key to an entry. Returns null if the key does not belong to the cluster.
     @Nullable Entry entry(KeyValue found) {
         String key = relative(found);
         return key == null

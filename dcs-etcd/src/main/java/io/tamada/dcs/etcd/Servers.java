@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The servers that are known, whether they are reached by TLS, and which of them is asked first.
+/// The known etcd servers, whether they use TLS, and which one is tried first.
 final class Servers {
 
     private List<Endpoint> configured;
@@ -19,7 +19,7 @@ final class Servers {
         this.known = this.configured;
     }
 
-    /// In the order in which they are to be asked: the one that answered last comes first.
+    /// Returns the servers in the order to try them, starting with the last one that responded.
     synchronized List<Endpoint> inOrder() {
         List<Endpoint> order = new ArrayList<>(known.subList(first, known.size()));
         order.addAll(known.subList(0, first));
@@ -30,14 +30,14 @@ final class Servers {
         return encrypted;
     }
 
-    /// These take the place of the configured ones.
+    /// Replaces the configured servers.
     synchronized void configure(List<Endpoint> servers, boolean byTls) {
         encrypted = byTls;
         configured = List.copyOf(servers);
         learn(List.of());
     }
 
-    /// The servers' own list of themselves, which is used beside the configured ones.
+    /// Adds the servers from etcd's member list to the configured ones.
     synchronized void learn(List<Endpoint> found) {
         Endpoint now = known.isEmpty() ? null : known.get(first);
         Set<Endpoint> all = new LinkedHashSet<>(configured);
@@ -46,12 +46,12 @@ final class Servers {
         first = now == null ? 0 : Math.max(0, known.indexOf(now));
     }
 
-    /// This one answers: it is asked first from now on.
+    /// Tries this server first from now on, because it responded.
     synchronized void prefer(Endpoint endpoint) {
         first = Math.max(0, known.indexOf(endpoint));
     }
 
-    /// This one did not answer in time: another may do better.
+    /// Tries the next server first, because this one failed or timed out.
     synchronized void leave(Endpoint endpoint) {
         if (!known.isEmpty() && known.get(first).equals(endpoint)) {
             first = (first + 1) % known.size();

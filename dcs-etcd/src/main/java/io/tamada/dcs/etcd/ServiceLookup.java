@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Keeps the servers that DNS names: asks before the first call, and again while none of them
-/// answers. Asking runs beside the calls, which wait for it only when they know no server at all.
+/// Discovers servers from DNS before the first call, and again while none of them responds. The
+/// lookup runs in the background. Calls wait for it only if no server is known.
 final class ServiceLookup {
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -27,7 +27,7 @@ final class ServiceLookup {
         this.askedAtNanos = time.nanos() - PAUSE.toNanos();
     }
 
-    /// Before a call.
+    /// Waits for the lookup if no server is known. Called before each request.
     void require(Deadline by) throws InterruptedException {
         if (servers.inOrder().isEmpty()) {
             CountDownLatch answered = ask();
@@ -35,8 +35,8 @@ final class ServiceLookup {
         }
     }
 
-    /// No server answered a call.
-    void nobodyAnswered() {
+    /// Starts a lookup because no server responded.
+    void noServerResponded() {
         var _ = ask();
     }
 

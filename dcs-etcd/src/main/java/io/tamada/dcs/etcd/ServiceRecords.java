@@ -12,35 +12,35 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 
-/// The servers that a domain names for clients in its DNS records (SRV, RFC 2782).
+/// The etcd client endpoints in a domain's DNS SRV records (RFC 2782).
 ///
-/// @param domain whose records are asked for
-/// @param suffix of the service's name where a domain has several; null for none
-/// @param nameServer as `dns://host:port`; null for those of this machine
+/// @param domain the domain to query
+/// @param suffix the suffix of the service name if the domain has several clusters; null for none
+/// @param nameServer as `dns://host:port`; null for the system's name servers
 record ServiceRecords(String domain, @Nullable String suffix, @Nullable String nameServer) {
 
-    /// Those with `ssl` are reached by TLS.
+    /// The services with `ssl` use TLS.
     private static final List<String> SERVICES =
             List.of("_etcd-client-ssl", "_etcd-client", "_etcd-ssl", "_etcd");
 
-    private static final String PATIENCE_MILLIS = "1000";
+    private static final String TIMEOUT_MILLIS = "1000";
     private static final String TRIES = "2";
 
-    /// What was found.
+    /// The lookup result.
     ///
     /// @param servers never empty
     record Found(List<Endpoint> servers, boolean encrypted) {}
 
     private record Target(int priority, Endpoint server) {}
 
-    /// Asks for one service after the other until one has records. Takes a few seconds at most.
+    /// Queries the services in order until one has records. Takes at most a few seconds.
     ///
-    /// @return null when there are none, or nobody answers
-    @SuppressWarnings("JdkObsolete") // what JNDI takes
+    /// @return null if there are no records or no name server responds
+    @SuppressWarnings("JdkObsolete") // required by JNDI
     @Nullable Found find() {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-        environment.put("com.sun.jndi.dns.timeout.initial", PATIENCE_MILLIS);
+        environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MILLIS);
         environment.put("com.sun.jndi.dns.timeout.retries", TRIES);
         environment.put(Context.PROVIDER_URL, nameServer == null ? "dns:" : nameServer);
         for (String service : SERVICES) {
@@ -52,7 +52,7 @@ record ServiceRecords(String domain, @Nullable String suffix, @Nullable String n
         return null;
     }
 
-    // Only text is asked for, of a name server, and none of it is made into objects.
+    // This queries only text from a name server, and deserializes no objects.
     @SuppressWarnings("BanJNDI")
     private List<Endpoint> targets(Hashtable<String, String> environment, String service) {
         String name = service + (suffix == null ? "" : "-" + suffix) + "._tcp." + domain;
@@ -69,7 +69,7 @@ record ServiceRecords(String domain, @Nullable String suffix, @Nullable String n
                 context.close();
             }
         } catch (NamingException e) {
-            // No such service, or nobody who knows: the next one is asked for.
+            // No such service, or no name server responded: try the next service.
         }
         return found.stream()
                 .sorted(Comparator.comparingInt(Target::priority))
@@ -78,7 +78,7 @@ record ServiceRecords(String domain, @Nullable String suffix, @Nullable String n
                 .toList();
     }
 
-    /// Reads `priority weight port target.`; what is anything else is left out.
+    /// Parses `priority weight port target.` and ignores anything else.
     private static void add(List<Target> found, String text) {
         String[] parts = text.split(" ", -1);
         try {
@@ -89,9 +89,9 @@ record ServiceRecords(String domain, @Nullable String suffix, @Nullable String n
             found.add(
                     new Target(
                             Integer.parseInt(parts[0]),
-                            Endpoint.parse(host + ":" + parts[2], Endpoint.STANDARD_PORT)));
+                            Endpoint.parse(host + ":" + parts[2], Endpoint.DEFAULT_PORT)));
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            // Not what RFC 2782 describes.
+            // Not a valid RFC 2782 record.
         }
     }
 }

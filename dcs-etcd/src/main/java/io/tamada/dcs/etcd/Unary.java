@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// One question and one answer, also where the method could carry more.
+/// Makes a gRPC call with one request and one response, even on a streaming method.
 final class Unary {
 
     private Unary() {}
@@ -43,11 +43,11 @@ final class Unary {
         }
     }
 
-    /// What a status means, for people.
+    /// Describes a status for the user.
     static String words(Status status) {
         String text = status.getDescription();
         return switch (status.getCode()) {
-            case DEADLINE_EXCEEDED -> "no answer in time";
+            case DEADLINE_EXCEEDED -> "request timed out";
             case UNAVAILABLE -> text == null ? "the connection was lost" : text;
             default -> status.getCode() + (text == null ? "" : ": " + text);
         };

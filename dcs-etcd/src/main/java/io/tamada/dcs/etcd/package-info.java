@@ -1,4 +1,4 @@
-/// The store on etcd, in Patroni's layout.
+/// The etcd DCS backends, using Patroni's key layout.
 @NullMarked
 package io.tamada.dcs.etcd;
 

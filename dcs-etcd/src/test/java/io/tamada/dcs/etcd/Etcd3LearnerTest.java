@@ -45,7 +45,7 @@ class Etcd3LearnerTest {
             try {
                 Eventually.await(
                         "the learner has published its address", () -> isListed(channel, learner));
-                assertThat(new SignIn(null).clientUrls(channel, soon()))
+                assertThat(new EtcdAuthentication(null).clientUrls(channel, soon()))
                         .containsExactly("http://127.0.0.1:" + voter.port());
             } finally {
                 channel.shutdownNow();

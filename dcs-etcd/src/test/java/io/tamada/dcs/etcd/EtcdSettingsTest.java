@@ -77,7 +77,7 @@ class EtcdSettingsTest {
     void aWrongUrlIsShownWithoutItsPassword(String url) {
         for (String key : List.of("url", "hosts")) {
             assertThatThrownBy(() -> settings(Map.of(key, url)))
-                    .hasMessageContaining("a:5' is not host:port")
+                    .hasMessageContaining("a:5' is not a valid host:port")
                     .hasMessageNotContainingAny("pa", "ss");
         }
     }

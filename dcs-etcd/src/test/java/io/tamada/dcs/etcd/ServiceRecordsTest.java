@@ -82,7 +82,7 @@ class ServiceRecordsTest {
         Eventually.await(
                 "the second place",
                 () -> {
-                    lookup.nobodyAnswered();
+                    lookup.noServerResponded();
                     return servers.inOrder().equals(List.of(new Endpoint("127.0.0.1", 2)));
                 });
     }

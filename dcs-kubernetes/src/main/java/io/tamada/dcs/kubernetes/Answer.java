@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What came of a request.
+/// The result of a Kubernetes API request.
 sealed interface Answer {
 
-    /// The API server answered.
+    /// A response from the API server.
     ///
-    /// @param body an object, a list, or a Status that says what is wrong
-    /// @param pause for how long it asks to be left alone; null when it doesn't
+    /// @param body an object, a list, or a Status that describes the error
+    /// @param pause the `Retry-After` delay; null if there is none
     record Answered(int status, Map<String, @Nullable Object> body, @Nullable Duration pause)
             implements Answer {
 
@@ -22,23 +22,23 @@ sealed interface Answer {
             return status == 404;
         }
 
-        /// The object was changed meanwhile, or exists already.
+        /// True if the object was changed concurrently or already exists.
         boolean isConflict() {
             return status == 409;
         }
 
-        /// What the server says is wrong, in one line.
+        /// Describes the server's error in one line.
         String problem() {
             Object message = body.get("message");
             String said = message == null ? "" : ": " + message.toString().replaceAll("\\s+", " ");
-            return "the API server answered "
+            return "the API server returned HTTP "
                     + status
                     + (said.length() > 300 ? said.substring(0, 300) + "…" : said);
         }
     }
 
-    /// Nobody answered, or not in time.
+    /// No response arrived before the deadline, or the connection failed.
     ///
-    /// @param sent false when it is certain that no server has seen the request
-    record Silent(String problem, boolean sent) implements Answer {}
+    /// @param sent false if it is certain that no server received the request
+    record NoResponse(String problem, boolean sent) implements Answer {}
 }

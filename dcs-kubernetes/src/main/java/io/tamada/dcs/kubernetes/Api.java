@@ -30,17 +30,17 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Requests to the API server, each waited for no longer than its deadline.
+/// Sends requests to the Kubernetes API server, and waits for each until its deadline.
 final class Api implements AutoCloseable {
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
-    /// The longest silence of a watch: the server sends a sign of life every minute.
-    private static final Duration WATCH_SILENCE_MAX = Duration.ofSeconds(90);
+    /// The read timeout of a watch. The server sends a bookmark every minute.
+    private static final Duration WATCH_READ_TIMEOUT = Duration.ofSeconds(90);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-    private static final String TOO_LATE = "the API server did not answer in time";
+    private static final String TOO_LATE = "request to the API server timed out";
     private static final int REQUESTS_MAX = 32;
     private static final MediaType JSON = MediaType.get("application/json");
     private static final MediaType MERGE_PATCH = MediaType.get("application/merge-patch+json");
@@ -48,7 +48,7 @@ final class Api implements AutoCloseable {
     private final KubernetesSettings settings;
     private final Credentials credentials;
     private final Servers servers;
-    private final Complaints complaints = new Complaints();
+    private final DeduplicatingErrorLog errorLog = new DeduplicatingErrorLog();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final OkHttpClient client;
     private volatile boolean closed;
@@ -60,8 +60,8 @@ final class Api implements AutoCloseable {
         Dispatcher dispatcher = new Dispatcher(threads);
         dispatcher.setMaxRequests(REQUESTS_MAX);
         dispatcher.setMaxRequestsPerHost(REQUESTS_MAX);
-        // A connection of its own for each request that is under way: one that hangs is closed with
-        // its request, and holds up no other.
+        // Each request in progress has its own connection, so a hung connection is closed with its
+        // request and blocks no other.
         OkHttpClient.Builder builder =
                 credentials
                         .client()
@@ -70,19 +70,20 @@ final class Api implements AutoCloseable {
                         .protocols(java.util.List.of(Protocol.HTTP_1_1))
                         .pingInterval(Duration.ZERO)
                         .connectTimeout(CONNECT_MAX)
-                        .readTimeout(WATCH_SILENCE_MAX)
+                        .readTimeout(WATCH_READ_TIMEOUT)
                         .retryOnConnectionFailure(false)
                         .followRedirects(false)
                         .socketFactory(new KeepAliveSockets())
                         .hostnameVerifier(
                                 servers.verifier(credentials.client().hostnameVerifier()));
-        builder.interceptors().addFirst(Api::withoutSurprises);
+        builder.interceptors().addFirst(Api::catchingRuntimeErrors);
         this.client = builder.build();
     }
 
-    /// What a part of the client throws that is no matter of the network, for instance for a
-    /// token's file that is gone, is an outcome like others.
-    private static Response withoutSurprises(okhttp3.Interceptor.Chain chain) throws IOException {
+    /// Converts a client exception that is not a network error, such as a missing token file, into
+    /// an ordinary request failure.
+    private static Response catchingRuntimeErrors(okhttp3.Interceptor.Chain chain)
+            throws IOException {
         try {
             return chain.proceed(chain.request());
         } catch (RuntimeException e) {
@@ -99,8 +100,8 @@ final class Api implements AutoCloseable {
         }
     }
 
-    /// Asks, again and again while the server is busy and that does no harm: reads always, writes
-    /// only when it is certain that nothing was done.
+    /// Sends a request, and retries while the server is busy and a retry is harmless: reads always,
+    /// writes only if they certainly had no effect.
     Answer ask(ApiRequest request, Deadline by) throws InterruptedException {
         Duration pause = PAUSE;
         String problem = "";
@@ -129,40 +130,41 @@ final class Api implements AutoCloseable {
         client.connectionPool().evictAll();
     }
 
-    private static Duration waitBefore(Answer answer, Duration standard) {
-        return answer instanceof Answer.Answered a && a.pause() != null ? a.pause() : standard;
+    private static Duration waitBefore(Answer answer, Duration fallback) {
+        return answer instanceof Answer.Answered a && a.pause() != null ? a.pause() : fallback;
     }
 
     private boolean mayRepeat(ApiRequest request, Answer answer) {
         return switch (answer) {
-            case Answer.Silent(_, boolean sent) -> !closed && (!sent || request.verb().isRead());
+            case Answer.NoResponse(_, boolean sent) ->
+                    !closed && (!sent || request.verb().isRead());
             case Answer.Answered answered ->
                     answered.status() == 429 || (isBusy(answered) && request.verb().isRead());
         };
     }
 
-    /// What is told to people.
-    Complaints complaints() {
-        return complaints;
+    /// Returns the log for errors that an operator must fix.
+    DeduplicatingErrorLog errorLog() {
+        return errorLog;
     }
 
-    /// True for an answer that says nothing about whether the request was carried out.
+    /// True for a response that does not show whether the request was applied.
     boolean isBusy(Answer.Answered answered) {
         return settings.busyCodes().contains(answered.status()) || answered.pause() != null;
     }
 
-    /// What was wrong says more than that in the end there was no time.
+    /// An earlier error is more informative than the final timeout.
     private static Answer explained(Answer last, String problem) {
-        return last instanceof Answer.Silent(String said, boolean sent)
+        return last instanceof Answer.NoResponse(String said, boolean sent)
                         && said.equals(TOO_LATE)
                         && !problem.isEmpty()
-                ? new Answer.Silent(problem, sent)
+                ? new Answer.NoResponse(problem, sent)
                 : last;
     }
 
     private static String problem(Answer answer, String before) {
         return switch (answer) {
-            case Answer.Silent(String said, _) ->
+            case Answer.NoResponse(String said, _) ->
                     said.equals(TOO_LATE) ? before : TlsFailures.prevailing(before, said);
             case Answer.Answered answered -> answered.problem();
         };
@@ -170,11 +172,11 @@ final class Api implements AutoCloseable {
 
     private Answer askedOnce(ApiRequest request, Deadline by) throws InterruptedException {
         if (closed) {
-            return new Answer.Silent("this store is closed", false);
+            return new Answer.NoResponse("the DCS client is closed", false);
         }
         Duration share = servers.share(by.remaining());
         if (!share.isPositive()) {
-            return new Answer.Silent("no time was left", false);
+            return new Answer.NoResponse("deadline expired before the request was sent", false);
         }
         HttpUrl server = servers.current();
         Call call = client.newCall(http(request, server));
@@ -184,32 +186,32 @@ final class Api implements AutoCloseable {
             return judged(request, answer.get(share.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {
             servers.failed(server);
-            // Where one connection leads nowhere any more, so may those that were made with it.
+            // If one connection is dead, the others in the pool may be dead too.
             client.connectionPool().evictAll();
-            return new Answer.Silent(TOO_LATE, true);
+            return new Answer.NoResponse(TOO_LATE, true);
         } catch (ExecutionException e) {
-            return new Answer.Silent("no answer: " + e.getCause(), true);
+            return new Answer.NoResponse("no response: " + e.getCause(), true);
         } finally {
             call.cancel();
         }
     }
 
-    /// 403 is told once, with what would help.
+    /// Adds advice to authentication and permission errors. A 403 is logged once.
     private Answer judged(ApiRequest request, Answer answer) {
         if (!(answer instanceof Answer.Answered answered)) {
             return answer;
         }
         if (answered.status() == 403) {
-            return told(answered, complaints.denied(request));
+            return told(answered, errorLog.denied(request));
         }
         if (answered.status() == 401) {
             return told(
                     answered,
-                    "the API server doesn't accept "
+                    "the API server rejected "
                             + credentials.source()
-                            + ": it has expired, or belongs to another cluster");
+                            + ": the credentials have expired or belong to another cluster");
         }
-        complaints.granted(request);
+        errorLog.granted(request);
         return answered;
     }
 
@@ -217,23 +219,23 @@ final class Api implements AutoCloseable {
         return new Answer.Answered(answered.status(), Map.of("message", message), answered.pause());
     }
 
-    /// Opens a watch, whose events are read from the response until the call is cancelled.
+    /// Opens a watch. Its events are read from the response until the call is cancelled.
     ///
-    /// @throws IOException when nobody answers
+    /// @throws IOException if the server does not respond
     Watching watch(ApiRequest request) throws IOException {
         HttpUrl server = servers.current();
         Call call = client.newCall(http(request, server));
         try {
             Response response = call.execute();
             switch (response.code()) {
-                case 200 -> complaints.granted(request);
+                case 200 -> errorLog.granted(request);
                 case 401 -> {
                     call.cancel();
                     renewCredentials();
                 }
-                case 403 -> complaints.denied(request);
+                case 403 -> errorLog.denied(request);
                 default -> {
-                    // The caller looks at it.
+                    // The caller handles the status.
                 }
             }
             return new Watching(call, response);
@@ -243,7 +245,7 @@ final class Api implements AutoCloseable {
         }
     }
 
-    /// An open watch, closed by whoever reads from it; cancelling its call makes that one fail.
+    /// An open watch, closed by its reader. Cancelling the call makes the reader fail.
     record Watching(Call call, Response response) implements AutoCloseable {
         @Override
         public void close() {
@@ -266,13 +268,13 @@ final class Api implements AutoCloseable {
                 .headers(credentials.headers())
                 .header("User-Agent", "tamada")
                 .header("Accept", "application/json")
-                // Events are to be told at once, not when a block is full.
+                // Compression would delay events until a block is full.
                 .header("Accept-Encoding", "identity")
                 .method(request.verb().method(), body)
                 .build();
     }
 
-    /// Turns what comes back into an [Answer].
+    /// Converts a response or failure to an [Answer].
     private final class Receiver implements Callback {
         private final CompletableFuture<Answer> answer;
         private final HttpUrl server;
@@ -287,31 +289,31 @@ final class Api implements AutoCloseable {
             try (response) {
                 answer.complete(answered(response.code(), response.body().string(), response));
             } catch (IOException e) {
-                answer.complete(silent(e));
+                answer.complete(noResponse(e));
             }
         }
 
         @Override
         public void onFailure(Call call, IOException e) {
             servers.failed(server);
-            answer.complete(silent(e));
+            answer.complete(noResponse(e));
         }
 
-        private Answer silent(IOException e) {
+        private Answer noResponse(IOException e) {
             String what = "the API server at " + server.host() + ":" + server.port();
             return switch (e) {
                 case ConnectException _, NoRouteToHostException _, UnknownHostException _ ->
-                        new Answer.Silent(what + " can't be connected to", false);
+                        new Answer.NoResponse(what + ": connection failed", false);
                 case UnsentException _ ->
-                        new Answer.Silent("nothing can be sent: " + e.getMessage(), false);
+                        new Answer.NoResponse("cannot send the request: " + e.getMessage(), false);
                 case SSLHandshakeException _, SSLPeerUnverifiedException _ ->
-                        new Answer.Silent(
+                        new Answer.NoResponse(
                                 what + ": " + TlsFailures.describe(e).orElseThrow(), false);
                 default ->
-                        new Answer.Silent(
+                        new Answer.NoResponse(
                                 TlsFailures.describe(e)
                                         .map(tls -> what + ": " + tls)
-                                        .orElse("no answer from " + what + ": " + e.getMessage()),
+                                        .orElse("no response from " + what + ": " + e.getMessage()),
                                 true);
             };
         }
@@ -334,8 +336,7 @@ final class Api implements AutoCloseable {
                         : null);
     }
 
-    /// Looks for the API server's own addresses where that is wanted, to do without the service in
-    /// front of them.
+    /// Looks up the addresses of the API servers if `bypass_api_service` is set.
     void findServers(Deadline by) throws InterruptedException {
         if (settings.bypassService() && servers.isUnknown()) {
             ApiRequest request = ApiRequest.get("default", "endpoints", "kubernetes");
@@ -344,7 +345,7 @@ final class Api implements AutoCloseable {
                         servers.use(KubeObject.of(answered.body()).subsets());
                 case Answer.Answered answered when answered.status() == 403 -> servers.giveUp();
                 default -> {
-                    // Asked again with the next read.
+                    // The next read retries.
                 }
             }
         }

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A request for objects of one kind in one namespace.
 ///
-/// @param verb as roles name it
-/// @param resource in the plural, as roles name it
-/// @param name null for all objects, and for one that is to be created
-/// @param query parameters
+/// @param verb the RBAC verb
+/// @param resource the plural RBAC resource name
+/// @param name null for all objects, and for an object to be created
+/// @param query the query parameters
 /// @param body null for none
 record ApiRequest(
         Verb verb,
@@ -55,7 +55,7 @@ record ApiRequest(
                 Verb.CREATE, namespace, resource, null, Map.of(), Json.compact(object));
     }
 
-    /// Changes what is given, deletes what is null, and leaves the rest.
+    /// Creates a merge patch: it sets the given fields, deletes null fields and keeps the rest.
     static ApiRequest patch(String namespace, String resource, String name, Map<String, ?> change) {
         return new ApiRequest(
                 Verb.PATCH, namespace, resource, name, Map.of(), Json.compact(change));
@@ -69,7 +69,7 @@ record ApiRequest(
         return "api/v1/namespaces/" + namespace + "/" + resource + (name == null ? "" : "/" + name);
     }
 
-    /// What a role has to say so that this is allowed.
+    /// Returns the RBAC rule that allows this request.
     String rule() {
         return "- {apiGroups: [''], resources: [" + resource + "], verbs: [" + verb.word() + "]}";
     }

@@ -13,11 +13,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells subscribers which entries have changed, and when a leader's lease has run out. A renewal
-/// changes no entry and wakes nobody.
+/// Notifies subscribers of changed entries and of leader lease expiry. A renewal changes no entry
+/// and causes no notification.
 final class ChangeHints implements AutoCloseable {
 
-    /// One subscription: a listener may be registered twice, and each ends by itself.
+    /// One subscription. A listener may be registered twice, and each subscription ends separately.
     private static final class Subscriber {
         final WakeUps wakeUps;
 
@@ -33,7 +33,7 @@ final class ChangeHints implements AutoCloseable {
     private @Nullable Thread alarm;
     private boolean closed;
 
-    /// @param entries as they are now
+    /// @param entries supplies the current entries
     ChangeHints(Supplier<List<Entry>> entries, LeaderClock clock) {
         this.entries = entries;
         this.clock = clock;
@@ -62,7 +62,7 @@ final class ChangeHints implements AutoCloseable {
         }
     }
 
-    /// Compares what there is with what there was.
+    /// Compares the current entries with the previous ones.
     synchronized void look() {
         if (subscribers.isEmpty()) {
             return;

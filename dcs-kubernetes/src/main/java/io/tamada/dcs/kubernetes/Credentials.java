@@ -27,12 +27,13 @@ import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
-/// Where the API server is, and who we are to it: the service account of a pod, or a kubeconfig.
+/// The address of the API server and the credentials for it, from a pod's service account or a
+/// kubeconfig.
 ///
-/// @param client trusts the server, and presents our token or certificate
-/// @param headers go with every request
-/// @param source where all this comes from, for messages
-/// @param token what is read again from time to time; null for what stays the same
+/// @param client verifies the server, and presents the token or client certificate
+/// @param headers sent with every request
+/// @param source the origin of the credentials, for messages
+/// @param token a token that is refreshed periodically; null for static credentials
 record Credentials(
         OkHttpClient client,
         HttpUrl server,
@@ -40,16 +41,16 @@ record Credentials(
         String source,
         @Nullable RefreshAuthentication token) {
 
-    /// Where every pod finds its own.
+    /// The service account directory in every pod.
     static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     private static final Duration TOKEN_FILE_AGE = Duration.ofMinutes(1);
 
-    /// A kubeconfig may run a program to get one.
+    /// A kubeconfig may run an executable to get a token.
     private static final Duration TOKEN_AGE = Duration.ofMinutes(10);
 
-    /// @param environment as the process sees it
-    /// @throws IllegalArgumentException when there is nothing to be found, or nothing usable
+    /// @param environment the environment variables of the process
+    /// @throws IllegalArgumentException if no usable credentials are found
     static Credentials of(
             KubernetesSettings settings, Map<String, String> environment, Path serviceAccount) {
         Path token = serviceAccount.resolve("token");
@@ -62,7 +63,8 @@ record Credentials(
             }
             return ofFile(settings, environment);
         } catch (IOException e) {
-            throw new IllegalArgumentException("kubernetes: can't be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "kubernetes: cannot read the credentials: " + e.getMessage(), e);
         }
     }
 
@@ -71,11 +73,11 @@ record Credentials(
             throws IOException {
         TokenFileAuthentication proof =
                 new TokenFileAuthentication(token.toString(), TOKEN_FILE_AGE);
-        Path authorities = settings.cacert();
+        Path caCertificates = settings.cacert();
         PemTls tls =
                 new PemTls(
                         "kubernetes",
-                        authorities == null ? serviceAccount.resolve("ca.crt") : authorities,
+                        caCertificates == null ? serviceAccount.resolve("ca.crt") : caCertificates,
                         null,
                         null,
                         true);
@@ -85,7 +87,7 @@ record Credentials(
                 .using(tls.renewingContext(), tls.trustManager());
     }
 
-    /// @param trust OkHttp asks for one, but only the context decides whom to trust
+    /// @param trust required by OkHttp, but only the context verifies certificates
     private Credentials using(SSLContext tls, X509TrustManager trust) {
         OkHttpClient renewing =
                 client.newBuilder().sslSocketFactory(tls.getSocketFactory(), trust).build();
@@ -97,9 +99,9 @@ record Credentials(
         Path file = file(environment);
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException(
-                    "kubernetes: this is no pod with a service account, and there is no kubeconfig "
+                    "kubernetes: no service account found, and cannot read the kubeconfig "
                             + file
-                            + ": run it in a pod, or set KUBECONFIG");
+                            + "; run in a pod or set KUBECONFIG");
         }
         KubeConfig config = parsed(file);
         chooseContext(config, settings.context(), file);
@@ -120,7 +122,7 @@ record Credentials(
         return read.using(tls.renewingContext(), tls.trustManager(config));
     }
 
-    /// The first of several, as the official client does.
+    /// Uses the first file if several are listed, as the official client does.
     private static Path file(Map<String, String> environment) {
         String named = environment.getOrDefault("KUBECONFIG", "");
         return named.isBlank()
@@ -135,7 +137,7 @@ record Credentials(
             return config;
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "kubernetes: " + file + " is no kubeconfig: " + e.getMessage(), e);
+                    "kubernetes: " + file + " is not a valid kubeconfig: " + e.getMessage(), e);
         }
     }
 
@@ -144,10 +146,12 @@ record Credentials(
         if (context == null || !config.setContext(context) || config.getServer() == null) {
             throw new IllegalArgumentException(
                     "kubernetes.context: "
-                            + (context == null ? "none is given" : "'" + context + "' is not")
+                            + (context == null
+                                    ? "no current context is set"
+                                    : "'" + context + "' not found")
                             + " in "
                             + file
-                            + "; there are "
+                            + "; available contexts: "
                             + names(config.getContexts()));
         }
     }
@@ -171,12 +175,12 @@ record Credentials(
             server = HttpUrl.get(client.getBasePath() + "/");
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "kubernetes: " + source + " can't be used: " + e.getMessage(), e);
+                    "kubernetes: " + source + " cannot be used: " + e.getMessage(), e);
         }
         return new Credentials(client.getHttpClient(), server, headers(client), source, token);
     }
 
-    /// A name and password are no matter of the HTTP client, but of the client around it.
+    /// Basic authentication is handled by the API client, not by its HTTP client.
     private static Headers headers(ApiClient client) {
         Map<String, String> headers = new HashMap<>();
         try {
@@ -188,7 +192,7 @@ record Credentials(
         return Headers.of(headers);
     }
 
-    /// Our token was refused: it is read again before the next request.
+    /// Makes the next request reload the token, after the server rejected it.
     void renew() {
         if (token != null) {
             token.setExpiry(Instant.MIN);

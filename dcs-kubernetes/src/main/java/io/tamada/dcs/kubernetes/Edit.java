@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What is to be done to an object, decided by what it is. As it may be decided again when the
-/// object was changed meanwhile, deciding has no effects.
+/// A change to an object, computed from its current state. The computation has no side effects,
+/// because it is repeated if the object changes concurrently.
 sealed interface Edit {
 
-    /// Decides about an object; null when there is none.
+    /// Computes the edit for an object. The argument is null if the object does not exist.
     interface Author extends Function<@Nullable KubeObject, Edit> {}
 
-    /// Changes the object, or creates it.
+    /// Changes or creates the object.
     ///
-    /// @param annotations null takes one away
-    /// @param labels null takes one away
-    /// @param subsets null leaves them as they are
-    /// @param guarded only if the object is still as it was looked at
+    /// @param annotations a null value removes the annotation
+    /// @param labels a null value removes the label
+    /// @param subsets null leaves them unchanged
+    /// @param guarded whether the object must be unchanged since it was read
     record Put(
             Map<String, @Nullable String> annotations,
             Map<String, @Nullable String> labels,
@@ -30,7 +30,7 @@ sealed interface Edit {
             return new Put(annotations, Map.of(), null, guarded);
         }
 
-        /// The same, with an endpoint's addresses.
+        /// Returns this edit with the given endpoint addresses.
         Put pointing(@Nullable List<?> to) {
             return new Put(annotations, labels, to, guarded);
         }
@@ -47,11 +47,11 @@ sealed interface Edit {
             return withSubsets(metadata);
         }
 
-        /// @param bears labels of every object of ours
-        Map<String, @Nullable Object> creation(String name, Map<String, String> bears) {
+        /// @param clusterLabels the labels of all objects of the cluster
+        Map<String, @Nullable Object> creation(String name, Map<String, String> clusterLabels) {
             Map<String, @Nullable Object> metadata = new LinkedHashMap<>();
             metadata.put("name", name);
-            metadata.put("labels", bears);
+            metadata.put("labels", clusterLabels);
             Map<String, String> given = new LinkedHashMap<>();
             annotations.forEach((key, value) -> {
                 if (value != null) {
@@ -74,17 +74,17 @@ sealed interface Edit {
 
     record Refuse(String reason) implements Edit {}
 
-    /// What came of it.
+    /// The result of an edit.
     sealed interface Result {
 
-        /// @param after the object as it is now
-        /// @param created whether there was none before
+        /// @param after the object after the edit
+        /// @param created whether the object was created
         record Done(KubeObject after, boolean created) implements Result {}
 
-        /// The object, as it certainly is, did not allow it.
+        /// The object's confirmed current state did not allow the edit.
         record Refused(String reason) implements Result {}
 
-        /// The API server would not do it; nothing was changed.
+        /// The API server rejected the request. Nothing was changed.
         record Denied(String problem) implements Result {}
 
         record Unknown(String problem) implements Result {}

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Where the leader's clients are sent: the address of a pod, as an Endpoints object says it.
+/// Builds the subsets of the Endpoints object that routes clients to the leader's pod.
 ///
-/// @param ip instead of the pod's own; null for that
-/// @param ports as Kubernetes wants them
+/// @param ip overrides the pod's IP address; null to use the pod's
+/// @param ports in the Kubernetes format
 record Endpoint(String namespace, @Nullable String ip, List<Map<String, Object>> ports) {
 
-    /// What the object is to hold; nothing while the pod has no address.
+    /// Returns the subsets; empty while the pod has no IP address.
     List<?> subsets(KubeObject pod) {
         String address = ip == null ? pod.address() : ip;
         if (address == null) {

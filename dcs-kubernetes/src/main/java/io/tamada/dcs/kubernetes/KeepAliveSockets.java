@@ -7,8 +7,8 @@ import java.net.StandardSocketOptions;
 import javax.net.SocketFactory;
 import jdk.net.ExtendedSocketOptions;
 
-/// Sockets whose kernel notices within some seconds that the other end is gone: a watch may be
-/// silent for minutes.
+/// Creates sockets with TCP keepalive, which detects a dead peer within seconds. A watch can be
+/// idle for minutes.
 final class KeepAliveSockets extends SocketFactory {
 
     private static final int IDLE_SECONDS = 6;
@@ -48,6 +48,6 @@ final class KeepAliveSockets extends SocketFactory {
     }
 
     private static UnsupportedOperationException onlyUnconnected() {
-        return new UnsupportedOperationException("the client connects its sockets itself");
+        return new UnsupportedOperationException("only unconnected sockets are supported");
     }
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What matters of an object: a ConfigMap, an Endpoints or a Pod.
+/// The relevant fields of a ConfigMap, Endpoints or Pod object.
 ///
-/// @param version the API server's, which grows with every change of any object
-/// @param node where a pod runs; null for other kinds, and before it does
-/// @param address of a pod; null for other kinds, and before it has one
-/// @param subsets where an Endpoints object points to
+/// @param version the resource version, which increases with every change of any object
+/// @param node the node of a pod; null for other kinds, and before the pod is scheduled
+/// @param address the IP address of a pod; null for other kinds, and before it has one
+/// @param subsets the addresses of an Endpoints object
 record KubeObject(
         String name,
         String uid,
@@ -27,13 +27,13 @@ record KubeObject(
         subsets = List.copyOf(subsets);
     }
 
-    /// Reads what the API server sends.
+    /// Parses an object from the API server.
     ///
-    /// @throws IllegalArgumentException for something that is no object
+    /// @throws IllegalArgumentException if it is not a valid object
     static KubeObject of(Map<?, ?> tree) {
         Map<?, ?> metadata = part(tree, "metadata");
         if (!(metadata.get("name") instanceof String name)) {
-            throw new IllegalArgumentException("an object without a name");
+            throw new IllegalArgumentException("the object has no name");
         }
         return new KubeObject(
                 name,
@@ -46,12 +46,12 @@ record KubeObject(
                 tree.get("subsets") instanceof List<?> subsets ? subsets : List.of());
     }
 
-    /// @throws IllegalArgumentException when there is none
+    /// @throws IllegalArgumentException if there is no resource version
     static long version(Map<?, ?> metadata) {
         return Long.parseLong(String.valueOf(metadata.get("resourceVersion")));
     }
 
-    /// An inner object; empty when it isn't there.
+    /// Returns a nested object; empty if it is missing.
     static Map<?, ?> part(Map<?, ?> tree, String key) {
         return tree.get(key) instanceof Map<?, ?> inner ? inner : Map.of();
     }

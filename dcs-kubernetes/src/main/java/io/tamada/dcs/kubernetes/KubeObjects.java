@@ -14,42 +14,45 @@ import java.util.stream.Collectors;
 import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's objects of one kind: read, changed, and kept up to date by a watch.
+/// Reads and changes the cluster's objects of one kind, and keeps a cache of them current with a
+/// watch.
 final class KubeObjects implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-    /// A watch that has not told by then what answers have shown hangs.
-    private static final Duration TOLD_WITHIN = Duration.ofSeconds(5);
+    /// A watch is considered hung if it has not delivered a change this long after a response
+    /// showed it.
+    private static final Duration WATCH_LAG_MAX = Duration.ofSeconds(5);
 
-    /// Told of every change that was heard of, in order. Must return at once.
+    /// Receives every observed change, in order. Must not block.
     interface Listener {
-        void changed(Shelf now);
+        void changed(ObjectCache now);
 
-        /// The watch was lost, or came back.
+        /// Called when the watch is lost or restored.
         void connection();
     }
 
-    /// What they are.
+    /// A kind of object.
     ///
-    /// @param resource in the plural, as roles name it
-    /// @param label what people call one
-    /// @param bears labels by which ours are found
-    record Kind(String namespace, String resource, String label, Map<String, String> bears) {
+    /// @param resource the plural RBAC resource name
+    /// @param label the display name
+    /// @param clusterLabels the labels that select the cluster's objects
+    record Kind(
+            String namespace, String resource, String label, Map<String, String> clusterLabels) {
 
-        /// What the cluster itself is kept in.
-        static Kind ofCluster(KubernetesSettings settings, Map<String, String> bears) {
+        /// Returns the kind of object that stores the cluster state.
+        static Kind ofCluster(KubernetesSettings settings, Map<String, String> clusterLabels) {
             return settings.endpoint() != null
-                    ? new Kind(settings.namespace(), "endpoints", "Endpoints object", bears)
-                    : new Kind(settings.namespace(), "configmaps", "ConfigMap", bears);
+                    ? new Kind(settings.namespace(), "endpoints", "Endpoints object", clusterLabels)
+                    : new Kind(settings.namespace(), "configmaps", "ConfigMap", clusterLabels);
         }
 
-        static Kind ofPods(KubernetesSettings settings, Map<String, String> bears) {
-            return new Kind(settings.namespace(), "pods", "pod", bears);
+        static Kind ofPods(KubernetesSettings settings, Map<String, String> clusterLabels) {
+            return new Kind(settings.namespace(), "pods", "pod", clusterLabels);
         }
 
-        /// Whether they can say where clients are to go.
+        /// Whether these objects can route clients.
         boolean haveAddresses() {
             return resource.equals("endpoints");
         }
@@ -59,14 +62,15 @@ final class KubeObjects implements AutoCloseable {
     private final Kind kind;
     private final Listener listener;
     private final TimeSource time;
-    private volatile Shelf shelf = Shelf.EMPTY;
+    private volatile ObjectCache cache = ObjectCache.EMPTY;
     private volatile boolean live;
 
-    /// Up to this version the watch has told every change, whatever lists have shown beside it.
+    /// The watch has delivered every change up to this version, regardless of what lists have
+    /// shown.
     private long told;
 
-    /// Until when the watch is to have told the rest; null when it has.
-    private volatile @Nullable Deadline owing;
+    /// The deadline for the watch to deliver the remaining changes; null if it has caught up.
+    private volatile @Nullable Deadline catchUpDeadline;
 
     private volatile Api.@Nullable Watching watching;
     private @Nullable Thread follower;
@@ -83,69 +87,70 @@ final class KubeObjects implements AutoCloseable {
         return kind;
     }
 
-    Shelf shelf() {
-        return shelf;
+    ObjectCache cache() {
+        return cache;
     }
 
-    /// True while a watch tells of every change that answers show, of our own for instance: one
-    /// that hangs looks as if there were none. It is replaced.
+    /// True while the watch delivers every change that responses show, such as this client's own
+    /// writes. A hung watch looks like an idle one otherwise. This method replaces it.
     boolean isLive() {
-        Deadline late = owing;
+        Deadline late = catchUpDeadline;
         if (late != null && late.hasPassed()) {
             endWatch();
         }
         return live && late == null;
     }
 
-    /// An object that the listener has heard of: by what it made of it others decide.
+    /// Returns an object that the listener has already processed, because decisions depend on the
+    /// listener's state.
     private synchronized @Nullable KubeObject heard(String name) {
-        return shelf.objects().get(name);
+        return cache.objects().get(name);
     }
 
-    private synchronized void update(UnaryOperator<Shelf> change) {
-        Shelf before = shelf;
-        Shelf after = change.apply(before);
-        shelf = after;
+    private synchronized void update(UnaryOperator<ObjectCache> change) {
+        ObjectCache before = cache;
+        ObjectCache after = change.apply(before);
+        cache = after;
         reckon();
         if (!after.objects().equals(before.objects())) {
             listener.changed(after);
         }
     }
 
-    /// The watch has told all changes up to a version.
-    private synchronized void hear(long version, UnaryOperator<Shelf> change) {
+    /// Records that the watch has delivered all changes up to a version.
+    private synchronized void hear(long version, UnaryOperator<ObjectCache> change) {
         told = Math.max(told, version);
         update(change);
     }
 
     private synchronized void beginWatch(long from) {
         told = from;
-        owing = null;
+        catchUpDeadline = null;
         reckon();
         live = true;
     }
 
     private void reckon() {
-        if (shelf.newest() <= told) {
-            owing = null;
-        } else if (owing == null) {
-            owing = Deadline.after(time, TOLD_WITHIN);
+        if (cache.newest() <= told) {
+            catchUpDeadline = null;
+        } else if (catchUpDeadline == null) {
+            catchUpDeadline = Deadline.after(time, WATCH_LAG_MAX);
         }
     }
 
-    /// Reads all of them.
+    /// Lists all objects.
     ///
-    /// @return null on success, else the problem
+    /// @return null on success, otherwise the problem
     @Nullable String list(Deadline by) throws InterruptedException {
-        long before = shelf.complete();
+        long before = cache.complete();
         return switch (api.ask(all(ApiRequest.Verb.LIST, Map.of()), by)) {
-            case Answer.Silent(String problem, _) -> problem;
+            case Answer.NoResponse(String problem, _) -> problem;
             case Answer.Answered answered when answered.isOk() -> listed(answered.body(), before);
             case Answer.Answered answered -> answered.problem();
         };
     }
 
-    /// @param before everything up to this version was known when the list was asked for
+    /// @param before the version up to which all changes were known when the list was requested
     private @Nullable String listed(Map<String, @Nullable Object> answer, long before) {
         try {
             List<KubeObject> found = new ArrayList<>();
@@ -154,17 +159,16 @@ final class KubeObjects implements AutoCloseable {
             }
             long version = KubeObject.version(KubeObject.part(answer, "metadata"));
             if (version < before) {
-                // Versions only grow, unless the server was given older data, from a backup: what
-                // was known is not so any more, and the watch waits for versions that are long
-                // past.
-                update(_ -> Shelf.EMPTY.listed(version, found));
+                // Versions decrease only if the server was restored from a backup. The cache is
+                // then invalid, and the watch is waiting for the wrong versions.
+                update(_ -> ObjectCache.EMPTY.listed(version, found));
                 endWatch();
             } else {
                 update(known -> known.listed(version, found));
             }
             return null;
         } catch (IllegalArgumentException e) {
-            return "the list of " + kind.resource() + " is not understood: " + e.getMessage();
+            return "cannot parse the list of " + kind.resource() + ": " + e.getMessage();
         }
     }
 
@@ -172,7 +176,7 @@ final class KubeObjects implements AutoCloseable {
         Map<String, String> query = new java.util.LinkedHashMap<>(more);
         query.put(
                 "labelSelector",
-                kind.bears().entrySet().stream()
+                kind.clusterLabels().entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())
                         .collect(Collectors.joining(",")));
         return new ApiRequest(verb, kind.namespace(), kind.resource(), null, query, null);
@@ -180,13 +184,13 @@ final class KubeObjects implements AutoCloseable {
 
     // ---- change
 
-    /// Changes one object, again when it was changed meanwhile. Nothing is refused before the
-    /// object was asked for anew, and an object that isn't ours is left alone.
+    /// Changes one object, and retries after a concurrent change. An edit is refused only after the
+    /// object has been read again. An object without the cluster's labels is never changed.
     Edit.Result edit(String name, Edit.Author author, Deadline by) throws InterruptedException {
         KubeObject now = heard(name);
         boolean fresh = false;
         boolean uncertain = false;
-        if (now == null && shelf.complete() == 0) {
+        if (now == null && cache.complete() == 0) {
             fresh = true;
             Looked looked = look(name, by);
             if (looked.problem() != null) {
@@ -206,10 +210,10 @@ final class KubeObjects implements AutoCloseable {
                     case Answer.Answered answered
                             when answered.isConflict() || answered.isMissing() -> {
                         if (answered.isMissing() && now == null) {
-                            String problem = "there is no namespace " + kind.namespace();
-                            return new Edit.Result.Denied(api.complaints().about(problem));
+                            String problem = "namespace not found: " + kind.namespace();
+                            return new Edit.Result.Denied(api.errorLog().about(problem));
                         }
-                        // Decided again, by what the object is now.
+                        // Recompute the edit from the current object.
                     }
                     case Answer.Answered answered when api.isBusy(answered) -> {
                         uncertain = true;
@@ -218,7 +222,7 @@ final class KubeObjects implements AutoCloseable {
                     case Answer.Answered answered -> {
                         return refused(new Edit.Result.Denied(answered.problem()), uncertain);
                     }
-                    case Answer.Silent(String problem, _) -> {
+                    case Answer.NoResponse(String problem, _) -> {
                         return new Edit.Result.Unknown(problem);
                     }
                 }
@@ -235,15 +239,15 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
-    /// What a change comes to that can't be made.
+    /// Returns the result of an edit that cannot be applied.
     ///
-    /// @param uncertain an earlier attempt at it may have been carried out
+    /// @param uncertain whether an earlier attempt may have been applied
     private static Edit.Result refused(Edit.Result result, boolean uncertain) {
         return switch (result) {
             case Edit.Result.Refused(String reason) when uncertain ->
-                    new Edit.Result.Unknown("it may have been done: " + reason);
+                    new Edit.Result.Unknown("an earlier attempt may have been applied: " + reason);
             case Edit.Result.Denied(String problem) when uncertain ->
-                    new Edit.Result.Unknown("it may have been done: " + problem);
+                    new Edit.Result.Unknown("an earlier attempt may have been applied: " + problem);
             default -> result;
         };
     }
@@ -251,22 +255,22 @@ final class KubeObjects implements AutoCloseable {
     private ApiRequest request(String name, Edit.Put put, @Nullable KubeObject now) {
         return now == null
                 ? ApiRequest.create(
-                        kind.namespace(), kind.resource(), put.creation(name, kind.bears()))
+                        kind.namespace(), kind.resource(), put.creation(name, kind.clusterLabels()))
                 : ApiRequest.patch(kind.namespace(), kind.resource(), name, put.patch(now));
     }
 
-    /// What an object is now.
+    /// The current state of an object.
     ///
-    /// @param object null when there is none
-    /// @param problem null when it could be told, and is ours to change
+    /// @param object null if it does not exist
+    /// @param problem null if the read succeeded and this cluster may change the object
     private record Looked(@Nullable KubeObject object, Edit.@Nullable Result problem) {}
 
     private Looked look(String name, Deadline by) throws InterruptedException {
         return switch (api.ask(ApiRequest.get(kind.namespace(), kind.resource(), name), by)) {
             case Answer.Answered answered when answered.isOk() -> {
                 KubeObject found = KubeObject.of(answered.body());
-                if (!found.labels().entrySet().containsAll(kind.bears().entrySet())) {
-                    String problem = api.complaints().about(foreign(found));
+                if (!found.labels().entrySet().containsAll(kind.clusterLabels().entrySet())) {
+                    String problem = api.errorLog().about(foreign(found));
                     yield new Looked(null, new Edit.Result.Denied(problem));
                 }
                 update(known -> known.learned(found));
@@ -277,7 +281,7 @@ final class KubeObjects implements AutoCloseable {
                     new Looked(null, new Edit.Result.Denied(answered.problem()));
             case Answer.Answered answered ->
                     new Looked(null, new Edit.Result.Unknown(answered.problem()));
-            case Answer.Silent(String problem, _) ->
+            case Answer.NoResponse(String problem, _) ->
                     new Looked(null, new Edit.Result.Unknown(problem));
         };
     }
@@ -289,20 +293,20 @@ final class KubeObjects implements AutoCloseable {
                 + found.name()
                 + " in the namespace "
                 + kind.namespace()
-                + " lacks labels of this cluster, and is left as it is: it has "
+                + " lacks the labels of this cluster and will not be modified: it has "
                 + found.labels()
-                + ", and "
-                + kind.bears()
-                + " is wanted";
+                + ", but "
+                + kind.clusterLabels()
+                + " is required";
     }
 
-    /// Deletes those that are known.
+    /// Deletes the cached objects.
     ///
-    /// @return null on success, else what came of it
+    /// @return null on success, otherwise the failure
     Edit.@Nullable Result deleteAll(Deadline by) throws InterruptedException {
-        for (String name : shelf.objects().keySet()) {
+        for (String name : cache.objects().keySet()) {
             switch (api.ask(ApiRequest.delete(kind.namespace(), kind.resource(), name), by)) {
-                case Answer.Silent(String problem, _) -> {
+                case Answer.NoResponse(String problem, _) -> {
                     return new Edit.Result.Unknown(problem);
                 }
                 case Answer.Answered answered when api.isBusy(answered) -> {
@@ -318,9 +322,9 @@ final class KubeObjects implements AutoCloseable {
         return null;
     }
 
-    // ---- follow
+    // ---- watch
 
-    /// Begins to watch, until closed.
+    /// Starts the watch, which runs until this object is closed.
     synchronized void follow() {
         if (follower == null && !closed) {
             follower =
@@ -353,7 +357,7 @@ final class KubeObjects implements AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 End end = listed || relisted() ? watched(lost) : End.FAILED;
-                listed = end == End.LATER || (end == End.FAILED && shelf.complete() > 0);
+                listed = end == End.LATER || (end == End.FAILED && cache.complete() > 0);
                 if (end == End.FAILED) {
                     if (!lost) {
                         listener.connection();
@@ -377,9 +381,9 @@ final class KubeObjects implements AutoCloseable {
 
     /// How a watch ended.
     private enum End {
-        /// It can be taken up where it ended.
+        /// It can resume at its last version.
         LATER,
-        /// The server has forgotten where that was: everything is to be listed anew.
+        /// The server no longer has that version, so all objects must be listed again.
         TOO_OLD,
         FAILED
     }
@@ -389,7 +393,7 @@ final class KubeObjects implements AutoCloseable {
     }
 
     private End watched(boolean wasLost) {
-        long from = shelf.complete();
+        long from = cache.complete();
         Map<String, String> query =
                 Map.of(
                         "watch",
@@ -403,7 +407,7 @@ final class KubeObjects implements AutoCloseable {
             if (open.response().code() != 200) {
                 return open.response().code() == 410 ? End.TOO_OLD : End.FAILED;
             }
-            if (shelf.complete() < from) {
+            if (cache.complete() < from) {
                 return End.TOO_OLD;
             }
             beginWatch(from);

@@ -17,11 +17,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The certificates of one context of a kubeconfig. They are read again when the kubeconfig
-/// changes, or one of the files that it named at first.
+/// The certificates of one kubeconfig context. They are reloaded when the kubeconfig changes, or
+/// one of the files that it named initially.
 ///
-/// Files are read as for every other backend. What is embedded in the kubeconfig, or comes from a
-/// credential program, is read by the official client.
+/// Files are read as in every other backend. The official client reads data that is embedded in the
+/// kubeconfig or comes from a credential plugin.
 final class KubeconfigTls {
 
     private final Path file;
@@ -30,9 +30,9 @@ final class KubeconfigTls {
     private final Authentication initial;
     private final List<Path> watched;
 
-    /// @param config the content of `file`, with its context chosen
-    /// @param cacert replaces the authorities of the kubeconfig
-    /// @param initial what the official client has found in `config`
+    /// @param config the content of `file`, with its context selected
+    /// @param cacert overrides the CAs of the kubeconfig
+    /// @param initial the authentication that the official client found in `config`
     KubeconfigTls(Path file, KubeConfig config, @Nullable Path cacert, Authentication initial) {
         this.file = file.toAbsolutePath();
         this.context = config.getCurrentContext();
@@ -88,10 +88,10 @@ final class KubeconfigTls {
         if (!config.verifySSL()) {
             return TlsManagers.lenient(null);
         }
-        Path authorities = caFile(config);
+        Path caCertificates = caFile(config);
         byte[] embedded = config.getDataOrFileRelative(config.getCertificateAuthorityData(), null);
-        if (authorities != null || embedded == null) {
-            return TlsManagers.trustManager(authorities);
+        if (caCertificates != null || embedded == null) {
+            return TlsManagers.trustManager(caCertificates);
         }
         ApiClient client = new LeanClient().setSslCaCert(new ByteArrayInputStream(embedded));
         return Objects.requireNonNull(client.getHttpClient().x509TrustManager());

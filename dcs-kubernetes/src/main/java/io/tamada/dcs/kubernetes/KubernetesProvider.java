@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Opens a store on Kubernetes from the `kubernetes` section: as a pod with its service account, or
-/// from outside with a kubeconfig.
+/// The DCS provider for Kubernetes, configured by the `kubernetes` section. It uses the service
+/// account inside a pod, and a kubeconfig outside.
 public final class KubernetesProvider implements DcsProvider {
 
     @Override
@@ -39,8 +39,8 @@ public final class KubernetesProvider implements DcsProvider {
                 context.time());
     }
 
-    /// The section with the namespace that counts. As with Patroni a general one goes before the
-    /// section's own; the prefix of keys in other stores, as `/service`, is none.
+    /// Returns the section with the effective namespace. As in Patroni, the top-level `namespace`
+    /// overrides the section's, unless it is a key prefix such as `/service`.
     static ConfigDocument section(ConfigDocument own, String general) {
         return general.isBlank() || general.contains("/")
                 ? own
@@ -54,7 +54,7 @@ public final class KubernetesProvider implements DcsProvider {
             return group == null ? scope : scope + "-" + group;
         }
 
-        /// What all objects and pods of the cluster bear.
+        /// Returns the labels of all objects and pods of the cluster.
         Map<String, String> labels(KubernetesSettings settings) {
             Map<String, String> labels = new LinkedHashMap<>(settings.labels());
             labels.put(settings.scopeLabel(), scope);

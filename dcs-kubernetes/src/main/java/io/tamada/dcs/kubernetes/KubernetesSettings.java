@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A `kubernetes` section, checked.
+/// A validated `kubernetes` section.
 ///
-/// @param labels of all our objects and pods, without the one that bears the scope
-/// @param endpoint where the leader's clients are sent, if the cluster is kept in Endpoints
-///   objects; null for ConfigMaps
-/// @param busyCodes answers after which the same is asked again
+/// @param labels the labels of all objects and pods of the cluster, without the scope label
+/// @param endpoint the leader's client endpoint if the cluster uses Endpoints objects; null for
+///   ConfigMaps
+/// @param busyCodes the HTTP status codes after which a request is retried
 record KubernetesSettings(
         String namespace,
         Map<String, String> labels,
@@ -28,12 +28,13 @@ record KubernetesSettings(
         @Nullable String context,
         Set<Integer> busyCodes) {
 
-    /// 502 comes from a proxy that lost the API server in the midst of a request.
+    /// 502 comes from a proxy that lost the API server during a request.
     private static final Set<Integer> ALWAYS_BUSY = Set.of(429, 500, 502, 503, 504);
 
     /// Reads a section.
     ///
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static KubernetesSettings of(ConfigDocument section) {
         return new Reader(new StoreSection("kubernetes", section)).settings();
     }
@@ -45,8 +46,7 @@ record KubernetesSettings(
             if (labels.isEmpty()) {
                 throw section.wrong(
                         "labels",
-                        "is missing: the labels that the pods of this cluster bear, for instance"
-                                + " {application: tamada}");
+                        "is missing; specify the labels of this cluster's pods, for example {application: tamada}");
             }
             String namespace = text("namespace", "default");
             Endpoint endpoint = new Endpoint(namespace, section.text("pod_ip"), ports());
@@ -78,21 +78,21 @@ record KubernetesSettings(
                 return Map.of();
             }
             if (!(value instanceof Map<?, ?> map)) {
-                throw section.wrong(key, "'" + value + "' is no mapping of labels to values");
+                throw section.wrong(key, "'" + value + "' is not a mapping of labels to values");
             }
             Map<String, String> labels = new LinkedHashMap<>();
             map.forEach((name, text) -> labels.put(name.toString(), String.valueOf(text)));
             return labels;
         }
 
-        /// PostgreSQL's own where none is given.
+        /// Defaults to PostgreSQL's port.
         private List<Map<String, Object>> ports() {
             Object value = section.at("ports");
             if (value == null) {
                 return List.of(port(Map.of("port", 5432L)));
             }
             if (!(value instanceof List<?> items) || items.isEmpty()) {
-                throw section.wrong("ports", "'" + value + "' is no list of {name, port}");
+                throw section.wrong("ports", "'" + value + "' is not a list of {name, port}");
             }
             return items.stream().map(this::port).toList();
         }
@@ -101,7 +101,8 @@ record KubernetesSettings(
             Object number = item instanceof Map<?, ?> map ? map.get("port") : null;
             long port = number == null ? 0 : Values.integer(number).orElse(0);
             if (port < 1 || port > 65_535) {
-                throw section.wrong("ports", "'" + item + "' has no port from 1 to 65535");
+                throw section.wrong(
+                        "ports", "'" + item + "' does not contain a valid port (1 to 65535)");
             }
             Map<String, Object> result = new LinkedHashMap<>();
             Map<?, ?> parts = (Map<?, ?>) item;
@@ -119,16 +120,17 @@ record KubernetesSettings(
                 long code = Values.integer(item).orElse(0);
                 if (code < 400 || code > 599) {
                     throw section.wrong(
-                            "retriable_http_codes", "'" + item + "' is no code from 400 to 599");
+                            "retriable_http_codes",
+                            "'" + item + "' is not an HTTP status code from 400 to 599");
                 }
                 codes.add((int) code);
             }
             return codes;
         }
 
-        private String text(String key, String standard) {
+        private String text(String key, String fallback) {
             String text = section.text(key);
-            return text == null ? standard : text;
+            return text == null ? fallback : text;
         }
     }
 }

@@ -31,13 +31,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster, in annotations of some ConfigMaps or Endpoints and of its members' pods.
+/// Stores one cluster in the annotations of ConfigMaps or Endpoints objects and of the members'
+/// pods.
 final class KubernetesStore implements DistributedConfigStore {
 
     private static final Revision GONE = new Revision("gone");
-    private static final String NO_POD = "there is no such pod";
+    private static final String NO_POD = "pod not found";
 
-    /// The holder of a lease waits no longer for its pod's labels before it hears of the lease.
+    /// The maximum time for which updating the pod's labels may delay a lease result.
     private static final Duration LABELLING_MAX = Duration.ofSeconds(1);
 
     private static final DcsCapabilities CAPABILITIES =
@@ -60,19 +61,19 @@ final class KubernetesStore implements DistributedConfigStore {
     private final ClusterDecoder decoder = new ClusterDecoder();
     private final ChangeHints hints;
 
-    /// What was published last, where its labels have to wait for the lease; else null.
+    /// The last published status if its labels are waiting for the lease; otherwise null.
     private final AtomicReference<@Nullable MemberStatus> waiting = new AtomicReference<>();
 
     private volatile boolean closed;
 
-    /// @param member who we are, which is our pod's name; null for a tool
-    /// @param bears labels of all objects and pods of this cluster
-    /// @param ttl counts for a leader that names none
+    /// @param member the local member, whose name is the pod name; null for a tool
+    /// @param clusterLabels the labels of all objects and pods of this cluster
+    /// @param ttl the TTL for a leader record that has none
     KubernetesStore(
             KubernetesSettings settings,
             Api api,
             Layout layout,
-            Map<String, String> bears,
+            Map<String, String> clusterLabels,
             @Nullable MemberName member,
             Duration ttl,
             TimeSource time) {
@@ -86,10 +87,10 @@ final class KubernetesStore implements DistributedConfigStore {
         this.objects =
                 new KubeObjects(
                         api,
-                        KubeObjects.Kind.ofCluster(settings, bears),
+                        KubeObjects.Kind.ofCluster(settings, clusterLabels),
                         new KubeObjects.Listener() {
                             @Override
-                            public void changed(Shelf now) {
+                            public void changed(ObjectCache now) {
                                 clock.saw(now.objects().get(leader));
                                 hints.look();
                             }
@@ -103,16 +104,16 @@ final class KubernetesStore implements DistributedConfigStore {
         this.pods =
                 new KubeObjects(
                         api,
-                        KubeObjects.Kind.ofPods(settings, bears),
+                        KubeObjects.Kind.ofPods(settings, clusterLabels),
                         new KubeObjects.Listener() {
                             @Override
-                            public void changed(Shelf now) {
+                            public void changed(ObjectCache now) {
                                 hints.look();
                             }
 
                             @Override
                             public void connection() {
-                                // The other watch tells the same.
+                                // The other watch reports the same event.
                             }
                         },
                         time);
@@ -136,7 +137,8 @@ final class KubernetesStore implements DistributedConfigStore {
                 : new ReadResult.Unknown(problem);
     }
 
-    /// While a leader renews its lease and we hear of it, so do we hear of everything else.
+    /// Uses the cache while the watches deliver the leader's renewals, which shows that they also
+    /// deliver all other changes.
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
         return !closed && objects.isLive() && pods.isLive() && clock.isFresh()
@@ -145,7 +147,7 @@ final class KubernetesStore implements DistributedConfigStore {
     }
 
     private List<Entry> entries() {
-        List<Entry> entries = layout.entries(objects.shelf(), pods.shelf());
+        List<Entry> entries = layout.entries(objects.cache(), pods.cache());
         LeaderRecord leader = clock.current();
         if (leader != null) {
             String lease = leader.acquireTime();
@@ -184,7 +186,7 @@ final class KubernetesStore implements DistributedConfigStore {
                                 name.value(),
                                 pod ->
                                         pod == null
-                                                ? new Edit.Refuse("there is no pod " + name)
+                                                ? new Edit.Refuse("pod not found: " + name)
                                                 : Edit.Put.of(nothing, false),
                                 by),
                         _ -> GONE);
@@ -213,7 +215,7 @@ final class KubernetesStore implements DistributedConfigStore {
                 };
         Edit.Result result = objects.edit(name, author, by);
         if (result instanceof Edit.Result.Done(_, boolean created) && created) {
-            shelter(name, by);
+            createHeadlessService(name, by);
         }
         return written(
                 result,
@@ -223,20 +225,22 @@ final class KubernetesStore implements DistributedConfigStore {
                 });
     }
 
-    /// Kubernetes sweeps away Endpoints without a service of the same name, so each is given one
-    /// that leads nowhere. The leader's has the service that clients use.
-    private void shelter(String name, Deadline by) throws InterruptedException {
+    /// Creates a headless Service for an Endpoints object, because Kubernetes deletes Endpoints
+    /// without a Service of the same name. The leader object already has the Service that clients
+    /// use.
+    private void createHeadlessService(String name, Deadline by) throws InterruptedException {
         if (settings.endpoint() != null && !name.equals(layout.prefix())) {
             Map<String, Object> service =
                     Map.of(
-                            "metadata", Map.of("name", name, "labels", objects.kind().bears()),
+                            "metadata",
+                                    Map.of("name", name, "labels", objects.kind().clusterLabels()),
                             "spec", Map.of("clusterIP", "None"));
-            // It may be there already; a missing permission has been told.
+            // It may already exist. A missing permission has been logged.
             Answer _ = api.ask(ApiRequest.create(settings.namespace(), "services", service), by);
         }
     }
 
-    /// What stands in the way of a write; null when nothing does.
+    /// Returns why the precondition fails, or null if it holds.
     private static @Nullable String objection(@Nullable Entry present, Precondition when) {
         return switch (when) {
             case Precondition.Whatever _ -> null;
@@ -248,7 +252,8 @@ final class KubernetesStore implements DistributedConfigStore {
         };
     }
 
-    /// Tells the others about this member on its pod, and services where to find it.
+    /// Publishes the member's status on its pod, and updates the labels and endpoint that Services
+    /// use.
     private WriteResult publish(MemberStatus status, String text, Precondition when, Deadline by)
             throws InterruptedException {
         String name = status.name().value();
@@ -271,12 +276,12 @@ final class KubernetesStore implements DistributedConfigStore {
         Edit.Result result = pods.edit(name, author, by);
         if (result.equals(new Edit.Result.Refused(NO_POD))) {
             String problem =
-                    "there is no pod "
+                    "pod "
                             + name
-                            + " in the namespace "
+                            + " not found in the namespace "
                             + settings.namespace()
-                            + ": a member's name has to be its pod's";
-            return new WriteResult.Refused(api.complaints().about(problem));
+                            + "; the member name must equal the pod name";
+            return new WriteResult.Refused(api.errorLog().about(problem));
         }
         if (serves
                 && result instanceof Edit.Result.Done(KubeObject pod, _)
@@ -300,9 +305,9 @@ final class KubernetesStore implements DistributedConfigStore {
         return leader != null && leader.leader().equals(name);
     }
 
-    /// Clients find the primary by its label, which a member gets only with the lease. One that
-    /// accepted writes before it was granted, since its agent was started anew, may have nothing
-    /// else to publish for long.
+    /// Sets the primary label once the lease is granted; clients find the primary by it. After an
+    /// agent restart, the member may already be primary before the grant, and may not publish a new
+    /// status for a long time.
     private LeaseResult labelled(LeaseResult result, Deadline by) throws InterruptedException {
         MemberStatus status = waiting.get();
         if (status != null && result instanceof LeaseResult.Granted) {
@@ -310,10 +315,10 @@ final class KubernetesStore implements DistributedConfigStore {
             Edit.Author author =
                     pod ->
                             pod == null || !status.equals(waiting.get())
-                                    ? new Edit.Refuse("something else was published")
+                                    ? new Edit.Refuse("a newer member status was published")
                                     : new Edit.Put(Map.of(), labels, null, true);
             Deadline soon = by.within(LABELLING_MAX);
-            // What fails is done after the next renewal.
+            // A failure is retried after the next renewal.
             if (pods.edit(status.name().value(), author, soon) instanceof Edit.Result.Done) {
                 waiting.compareAndSet(status, null);
             }
@@ -336,7 +341,7 @@ final class KubernetesStore implements DistributedConfigStore {
         if (read(by) instanceof ReadResult.Unknown(String problem)) {
             return new WriteResult.Unknown(problem);
         }
-        for (KubeObject pod : pods.shelf().objects().values()) {
+        for (KubeObject pod : pods.cache().objects().values()) {
             if (Layout.member(pod) != null) {
                 WriteResult gone =
                         delete(
@@ -365,7 +370,7 @@ final class KubernetesStore implements DistributedConfigStore {
     public LeaseResult renewLeader(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         requireSelf(renewal.held().holder());
         return closed
-                ? new LeaseResult.Unknown("this store is closed")
+                ? new LeaseResult.Unknown("the DCS client is closed")
                 : labelled(leadership.renew(renewal, by), by);
     }
 
@@ -378,16 +383,17 @@ final class KubernetesStore implements DistributedConfigStore {
     private MemberName requireSelf(@Nullable MemberName name) {
         MemberName self = member;
         if (self == null) {
-            throw new IllegalStateException("this store was opened without being a member");
+            throw new IllegalStateException("this DCS client was opened without a member name");
         }
         if (name != null && !self.equals(name)) {
-            throw new IllegalArgumentException("this is the store of " + self + ", not of " + name);
+            throw new IllegalArgumentException(
+                    "this DCS client belongs to member " + self + ", not to " + name);
         }
         return self;
     }
 
-    /// Kubernetes has no sessions: what a member publishes stays as long as its pod. So this only
-    /// makes sure that the pod is there.
+    /// Only checks that the pod exists. Kubernetes has no sessions: a member's status lasts as long
+    /// as its pod.
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
         String name = requireSelf(null).value();
@@ -399,7 +405,7 @@ final class KubernetesStore implements DistributedConfigStore {
                     api.isBusy(answered)
                             ? new WriteResult.Unknown(answered.problem())
                             : new WriteResult.Refused(answered.problem());
-            case Answer.Silent(String problem, _) -> new WriteResult.Unknown(problem);
+            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
         };
     }
 

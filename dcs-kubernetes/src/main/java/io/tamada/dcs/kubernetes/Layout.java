@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Which annotation of which object holds what, and the way from there to the texts that other
-/// stores hold under a key. Patroni's layout.
+/// Maps DCS keys and values to object annotations and back, in Patroni's layout.
 ///
-/// @param prefix what all names of objects begin with: the scope, and the Citus group
-/// @param endpoints whether they are Endpoints: the leader's bears the plain prefix as its name,
-///   since a Service of that name leads to its addresses
+/// @param prefix the prefix of all object names: the scope and the Citus group
+/// @param endpoints whether the objects are Endpoints. The leader object is then named by the
+///   prefix alone, because the Service of that name uses its addresses.
 record Layout(String prefix, boolean endpoints) {
 
-    /// Where a member publishes itself: on its pod.
+    /// The pod annotation that holds a member's status.
     static final String MEMBER = "status";
 
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
@@ -39,9 +38,9 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Annotations that say what a text does.
+    /// Converts a key's value to annotations.
     ///
-    /// @param text as other stores hold it; null when there is to be none
+    /// @param text the value as in other DCS types; null to remove it
     Map<String, @Nullable String> annotations(DcsKey.Single key, @Nullable String text) {
         return switch (key) {
             case INITIALIZE, CONFIG, HISTORY, FAILSAFE, LEADER -> {
@@ -55,7 +54,7 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// An object's fields, each as text.
+    /// Splits a JSON object into one string per field.
     private static Map<String, @Nullable String> apart(List<String> names, @Nullable String text) {
         Map<String, ?> fields = text == null ? Map.of() : Json.parseObject(text);
         Map<String, @Nullable String> all = new LinkedHashMap<>();
@@ -70,8 +69,8 @@ record Layout(String prefix, boolean endpoints) {
         return all;
     }
 
-    /// All entries but the leader's, as other stores would hold them.
-    List<Entry> entries(Shelf objects, Shelf pods) {
+    /// Returns all entries except the leader key, in the format of the other DCS types.
+    List<Entry> entries(ObjectCache objects, ObjectCache pods) {
         List<Entry> all = new ArrayList<>();
         for (DcsKey.Single key : DcsKey.Single.values()) {
             Entry entry =
@@ -91,7 +90,7 @@ record Layout(String prefix, boolean endpoints) {
         return all;
     }
 
-    /// What an object holds under a key; null for nothing.
+    /// Returns an object's entry for a key, or null if there is none.
     static @Nullable Entry entry(DcsKey.Single key, @Nullable KubeObject object) {
         if (object == null) {
             return null;
@@ -110,7 +109,7 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// What a pod's member publishes; null for nothing.
+    /// Returns the member entry of a pod, or null if there is none.
     static @Nullable Entry member(KubeObject pod) {
         String text = pod.annotations().get(MEMBER);
         return text == null ? null : shared(KeyPaths.MEMBERS + pod.name(), text, pod);
@@ -127,7 +126,7 @@ record Layout(String prefix, boolean endpoints) {
         return fields.isEmpty() ? null : Json.compact(fields);
     }
 
-    /// An entry that has its object for itself has the object's version.
+    /// An entry with its own object uses the object's version as its revision.
     private static @Nullable Entry alone(
             DcsKey.Single key, @Nullable String text, KubeObject object) {
         return text == null
@@ -135,9 +134,9 @@ record Layout(String prefix, boolean endpoints) {
                 : new Entry(KeyPaths.key(key), text, Revision.of(object.version()), null);
     }
 
-    /// Others in the same object are written, too, so the object's version says nothing of this
-    /// one. What it says stands for its version, unless it says nothing, as whoever makes a cluster
-    /// does: one attempt has to be told from the next.
+    /// An entry that shares its object cannot use the object's version, so its revision is a hash
+    /// of its value. The exception is an empty value, as in the initialize key during bootstrap: it
+    /// uses the version, to distinguish consecutive attempts.
     private static Entry shared(String key, String text, KubeObject object) {
         Revision revision =
                 text.isEmpty()

@@ -4,23 +4,23 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Judges whether the leader's lease has run out. Kubernetes lets nothing expire: everybody counts
-/// on a clock of their own, from when they saw the record change.
+/// Determines whether the leader lease has expired. Kubernetes objects do not expire, so each
+/// member measures the TTL on its own clock, from when it saw the record change.
 final class LeaderClock {
 
     private final TimeSource time;
-    private final Duration standard;
+    private final Duration fallback;
     private @Nullable LeaderRecord seen;
     private long seenAt;
 
-    /// @param standard how long a record lives that doesn't say
-    LeaderClock(TimeSource time, Duration standard) {
+    /// @param fallback the TTL of a record that has none
+    LeaderClock(TimeSource time, Duration fallback) {
         this.time = time;
-        this.standard = standard;
+        this.fallback = fallback;
     }
 
-    /// The leader object as it is now. One that is gone was deleted by hand, which frees nobody:
-    /// the leader doesn't know yet. Who gives the lease back leaves the object.
+    /// Records the current leader object. A missing object was deleted manually, which does not
+    /// free the lease, because the leader does not know yet. A regular release keeps the object.
     synchronized void saw(@Nullable KubeObject object) {
         if (object != null) {
             LeaderRecord record = LeaderRecord.of(object);
@@ -32,27 +32,26 @@ final class LeaderClock {
         }
     }
 
-    /// The record that counts; null when nobody leads or the time is up.
+    /// Returns the valid record, or null if there is no leader or the lease has expired.
     synchronized @Nullable LeaderRecord current() {
         return seen != null && left().isPositive() ? seen : null;
     }
 
-    /// True when a renewal was seen so recently that the next one, after a third of the time, is
-    /// not overdue.
+    /// True if the next renewal, expected after a third of the TTL, is not overdue.
     synchronized boolean isFresh() {
         LeaderRecord record = seen;
         return record != null
-                && left().compareTo(record.lifetime(standard).multipliedBy(3).dividedBy(5)) > 0;
+                && left().compareTo(record.lifetime(fallback).multipliedBy(3).dividedBy(5)) > 0;
     }
 
     private Duration left() {
         LeaderRecord record = seen;
         return record == null
                 ? Duration.ZERO
-                : record.lifetime(standard).minusNanos(time.nanos() - seenAt);
+                : record.lifetime(fallback).minusNanos(time.nanos() - seenAt);
     }
 
-    /// Comes back each time a lease has run out.
+    /// Blocks until a lease expires.
     synchronized void awaitEnd() throws InterruptedException {
         while (current() == null) {
             wait();

@@ -7,14 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads, as the leader object's annotations say. The moments in it are for people: whether it
-/// has run out is judged by [LeaderClock].
+/// The leader lease as stored in the leader object's annotations. Its timestamps are informational;
+/// [LeaderClock] determines expiry.
 ///
-/// @param leader a member's name
-/// @param acquireTime stays the same as long as the lease is renewed: it names the lease
+/// @param leader the member name
+/// @param acquireTime unchanged by renewals, so it identifies the lease
 /// @param renewTime changes with every renewal
 /// @param ttl in whole seconds, as text
-/// @param transitions how often another member became leader, as text
+/// @param transitions the number of leader changes, as text
 record LeaderRecord(
         String leader, String acquireTime, String renewTime, String ttl, String transitions) {
 
@@ -24,7 +24,7 @@ record LeaderRecord(
     private static final String TTL = "ttl";
     private static final String TRANSITIONS = "transitions";
 
-    /// Null when nobody leads.
+    /// Returns null if there is no leader.
     static @Nullable LeaderRecord of(@Nullable KubeObject object) {
         String leader = object == null ? null : object.annotations().get(LEADER);
         if (object == null || leader == null || leader.isBlank()) {
@@ -39,33 +39,34 @@ record LeaderRecord(
                 all.getOrDefault(TRANSITIONS, "0"));
     }
 
-    /// A new lease.
+    /// Creates a new lease.
     ///
-    /// @param before the object as it is, with or without a leader
+    /// @param before the current object, with or without a leader
     static LeaderRecord taken(
             String leader, Duration ttl, Instant now, @Nullable KubeObject before) {
         LeaderRecord old = of(before);
         String count = before == null ? null : before.annotations().get(TRANSITIONS);
         long transitions = count != null && count.matches("\\d{1,9}") ? Long.parseLong(count) : 0;
         boolean another = old == null || !old.leader().equals(leader);
-        String moment = Timestamps.iso(now);
+        String timestamp = Timestamps.iso(now);
         return new LeaderRecord(
                 leader,
-                moment,
-                moment,
+                timestamp,
+                timestamp,
                 seconds(ttl),
                 Long.toString(count != null && another ? transitions + 1 : transitions));
     }
 
-    /// The same lease with more time.
+    /// Returns this lease renewed.
     LeaderRecord renewed(Duration wanted, Instant now) {
-        String moment = Timestamps.iso(now);
-        // Others count from when they see a change: there has to be one.
-        String changed = moment.equals(renewTime) ? Timestamps.iso(now.plusMillis(1)) : moment;
+        String timestamp = Timestamps.iso(now);
+        // Other members measure the TTL from an observed change, so the value must differ.
+        String changed =
+                timestamp.equals(renewTime) ? Timestamps.iso(now.plusMillis(1)) : timestamp;
         return new LeaderRecord(leader, acquireTime, changed, seconds(wanted), transitions);
     }
 
-    /// Whole seconds, never less than asked for.
+    /// Rounds the TTL up to whole seconds.
     static Duration granted(Duration wanted) {
         return Duration.ofSeconds(wanted.plusNanos(999_999_999).toSeconds());
     }
@@ -74,11 +75,11 @@ record LeaderRecord(
         return Long.toString(granted(ttl).toSeconds());
     }
 
-    /// How long it lives without renewal.
+    /// Returns the TTL.
     ///
-    /// @param standard where it doesn't say
-    Duration lifetime(Duration standard) {
-        return ttl.matches("[1-9]\\d{0,8}") ? Duration.ofSeconds(Long.parseLong(ttl)) : standard;
+    /// @param fallback the value to use if the record has none
+    Duration lifetime(Duration fallback) {
+        return ttl.matches("[1-9]\\d{0,8}") ? Duration.ofSeconds(Long.parseLong(ttl)) : fallback;
     }
 
     Map<String, @Nullable String> annotations() {

@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The lease, as a record in the leader object that is written anew again and again. Each write
-/// names the version of the object that it is about, so that of several that are made at once one
-/// is carried out.
+/// Acquires, renews and releases the leader lease, which is a record in the leader object. Each
+/// write is conditional on the object's version, so only one of several concurrent writes succeeds.
 final class Leadership {
 
     private static final System.Logger LOG = System.getLogger(Leadership.class.getName());
 
     /// The lease that this process holds.
     ///
-    /// @param untilNanos when others may take it, had they seen it change when we asked for it
+    /// @param untilNanos the earliest time at which other members may take it, measured from the
+    ///   start of the request
     private record Held(LeaderRecord record, long untilNanos) {}
 
     private final KubeObjects objects;
@@ -34,10 +34,10 @@ final class Leadership {
     private final TimeSource time;
     private volatile @Nullable Held held;
 
-    /// Where clients of the leader are sent; null while it is for others or nobody to say.
+    /// The leader's client addresses; null while this member does not manage them.
     private volatile @Nullable List<?> endpoint;
 
-    private volatile String complaint = "";
+    private volatile String loggedProblem = "";
 
     /// @param object the leader object's name
     Leadership(KubeObjects objects, String object, LeaderClock clock, TimeSource time) {
@@ -52,8 +52,8 @@ final class Leadership {
         return now != null && now.untilNanos() - time.nanos() > 0 ? now : null;
     }
 
-    /// Annotations that an object has to bear where it is made anew while we lead: without them it
-    /// would say that the lease was given back.
+    /// Returns the annotations required if the object is recreated while this member leads. Without
+    /// them the lease would appear released.
     Map<String, @Nullable String> annotations() {
         Held now = current();
         return now == null ? Map.of() : now.record().annotations();
@@ -86,11 +86,12 @@ final class Leadership {
                     if (leader != null
                             && !leader.leader().equals(self)
                             && request.mode() == LeaseRequest.Mode.IF_FREE) {
-                        return new Edit.Refuse("the lease is held by " + leader.leader());
+                        return new Edit.Refuse("the leader lease is held by " + leader.leader());
                     }
                     LeaderRecord taken = LeaderRecord.taken(self, request.ttl(), time.wall(), now);
-                    // Another leader's clients are sent nowhere until we accept writes. Ours stay,
-                    // also when the lease ran out: we may have gone on by the others' consent.
+                    // Clear another leader's addresses until this member accepts writes. Keep this
+                    // member's own, even after lease expiry: it may have stayed primary in failsafe
+                    // mode.
                     LeaderRecord last = LeaderRecord.of(now);
                     boolean ours = last != null && last.leader().equals(self);
                     return Edit.Put.of(taken.annotations(), true).pointing(ours ? null : nowhere());
@@ -112,7 +113,7 @@ final class Leadership {
         Held now = current();
         if (now == null || !now.record().acquireTime().equals(renewal.held().session())) {
             held = null;
-            return new LeaseResult.Refused("the lease has run out, or was replaced");
+            return new LeaseResult.Refused("the leader lease has expired or was replaced");
         }
         return renewed(now, renewal.ttl(), by);
     }
@@ -124,9 +125,9 @@ final class Leadership {
         Edit.Author author =
                 now -> {
                     if (now != null && !isOurs(now, before.record())) {
-                        return new Edit.Refuse("the lease is " + holder(now));
+                        return new Edit.Refuse("the leader lease is " + holder(now));
                     }
-                    // An object that somebody deleted is made anew: others still count our time.
+                    // Recreate a deleted object: the other members still honor this lease.
                     return Edit.Put.of(next.annotations(), true);
                 };
         return switch (objects.edit(object, author, by)) {
@@ -139,7 +140,7 @@ final class Leadership {
                 held = null;
                 yield new LeaseResult.Refused(reason);
             }
-            // It is not lost before its time is up.
+            // The lease is not lost until it expires.
             case Edit.Result.Denied(String problem) -> new LeaseResult.Unknown(problem);
             case Edit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
         };
@@ -154,52 +155,54 @@ final class Leadership {
 
     private static String holder(KubeObject now) {
         LeaderRecord record = LeaderRecord.of(now);
-        return record == null ? "nobody's" : "held by " + record.leader();
+        return record == null ? "not held by any member" : "held by " + record.leader();
     }
 
-    /// Sends the leader's clients to this member from now on, if it leads; null leaves them where
-    /// they are.
+    /// Routes the leader's clients to this member from now on, if it leads. Null leaves the
+    /// addresses unchanged.
     void serve(@Nullable List<?> subsets, Deadline by) throws InterruptedException {
         endpoint = subsets;
         point(by);
     }
 
-    /// Writes where clients are sent, unless the object says so already. Apart from the record, so
-    /// that an address that won't do never costs the lease; what fails is done after the next
-    /// renewal.
+    /// Writes the client addresses unless the object already has them. This is a separate write, so
+    /// that an invalid address cannot cost the lease. A failure is retried after the next renewal.
     private void point(Deadline by) throws InterruptedException {
         List<?> wanted = endpoint;
         Held now = current();
-        KubeObject known = objects.shelf().objects().get(object);
+        KubeObject known = objects.cache().objects().get(object);
         if (wanted == null || now == null || known == null || known.subsets().equals(wanted)) {
             return;
         }
         Edit.Author author =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new Edit.Refuse("the lease is not ours any more")
+                                ? new Edit.Refuse("this member no longer holds the leader lease")
                                 : Edit.Put.of(Map.of(), true).pointing(wanted);
         String problem =
                 objects.edit(object, author, by) instanceof Edit.Result.Denied(String said)
                         ? said
                         : "";
-        if (!problem.isEmpty() && !problem.equals(complaint)) {
-            LOG.log(System.Logger.Level.WARNING, "clients can''t be sent here: {0}", problem);
+        if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "failed to update the leader Endpoints address: {0}",
+                    problem);
         }
-        complaint = problem;
+        loggedProblem = problem;
     }
 
     WriteResult release(LeaseGrant grant, Deadline by) throws InterruptedException {
         Held now = held;
         if (now == null || !now.record().acquireTime().equals(grant.session())) {
-            return new WriteResult.Refused("the lease has run out, or was replaced");
+            return new WriteResult.Refused("the leader lease has expired or was replaced");
         }
         held = null;
         endpoint = null;
         Edit.Author author =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new Edit.Refuse("the lease is not ours any more")
+                                ? new Edit.Refuse("this member no longer holds the leader lease")
                                 : Edit.Put.of(
                                                 Collections.singletonMap(LeaderRecord.LEADER, null),
                                                 true)

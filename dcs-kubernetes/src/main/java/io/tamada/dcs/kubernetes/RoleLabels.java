@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The labels by which services find pods.
+/// The pod labels that Services select on.
 ///
-/// @param name of the label that bears the role
+/// @param name the name of the role label
 /// @param leader its value for a primary
 /// @param follower its value for a standby
-/// @param standbyLeader its value for who leads a standby cluster
-/// @param second another label that bears the role in plain words, for changing over from one
-///   `name` to another; null for none
-/// @param bootstrap labels that a pod bears only while its data is being made
+/// @param standbyLeader its value for the leader of a standby cluster
+/// @param second a second label with the default role names, for migrating to another `name`; null
+///   for none
+/// @param bootstrap labels that a pod has only while its data directory is being created
 record RoleLabels(
         String name,
         String leader,
@@ -36,10 +36,10 @@ record RoleLabels(
         bootstrap = Map.copyOf(bootstrap);
     }
 
-    /// What a pod's labels are to be; null takes a label away.
+    /// Returns the labels for a pod. A null value removes the label.
     ///
-    /// @param leads whether the member holds the lease. Who does and is still being promoted is
-    ///   called a standby, as it accepts no writes.
+    /// @param leads whether the member holds the lease. A leader that is still being promoted is
+    ///   labeled as a standby, because it accepts no writes.
     Map<String, @Nullable String> of(MemberStatus member, boolean leads) {
         Map<String, @Nullable String> labels = new LinkedHashMap<>();
         boolean making = member.knownState().filter(MAKING_DATA::contains).isPresent();
@@ -72,7 +72,7 @@ record RoleLabels(
         return member.isRunning() && !isLeading(role) ? role.text() : null;
     }
 
-    /// True for a role in which clients of the leader are to be served.
+    /// True for a role that serves the leader's clients.
     static boolean isLeading(MemberRole role) {
         return role.isPrimary() || role == MemberRole.STANDBY_LEADER;
     }

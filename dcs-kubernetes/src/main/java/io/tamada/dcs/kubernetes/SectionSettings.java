@@ -12,82 +12,80 @@ final class SectionSettings {
                     StoreSetting.of(
                                     "namespace",
                                     Kind.TEXT,
-                                    "The namespace of the pods and of the cluster's objects.")
+                                    "Kubernetes namespace of the pods and of the cluster's objects.")
                             .or("default"),
                     StoreSetting.of(
                                     "labels",
                                     Kind.MAPPING,
-                                    "Labels that the cluster's pods bear, for instance"
-                                            + " {application: tamada}; its other objects are given"
-                                            + " them.")
+                                    "Labels that select the cluster's pods, for example {application: tamada}. They are also set on the objects that Tamada creates.")
                             .asRequired(),
                     StoreSetting.of(
                                     "scope_label",
                                     Kind.TEXT,
-                                    "The label that bears the scope, on pods and objects.")
+                                    "Name of the label that contains the scope, on pods and objects.")
                             .or("cluster-name"),
                     StoreSetting.of(
                                     "use_endpoints",
                                     Kind.FLAG,
-                                    "Whether the cluster is kept in Endpoints objects, so that a"
-                                            + " Service named as the scope leads to the primary; else"
-                                            + " in ConfigMaps.")
+                                    "Whether to store the cluster state in Endpoints objects instead of ConfigMaps. A Service named after the scope then routes to the primary.")
                             .or("false"),
                     StoreSetting.of(
                             "pod_ip",
                             Kind.TEXT,
-                            "Where clients reach this member, with use_endpoints; standard: the"
-                                    + " pod's address."),
+                            "IP address at which clients reach this member, with use_endpoints. Defaults to the pod's IP address."),
                     StoreSetting.of(
                             "ports",
                             Kind.LIST,
-                            "Ports of that endpoint, each {name, port}; standard: 5432."),
+                            "Ports of the leader Endpoints object, each as {name, port}. Defaults to 5432."),
                     StoreSetting.of(
                             "port",
                             Kind.TEXT,
-                            "Not used: images of Spilo's kind put the container's variable"
-                                    + " KUBERNETES_PORT here."),
-                    StoreSetting.of("role_label", Kind.TEXT, "The pod's label that bears its role.")
+                            "Ignored. Accepted because Spilo-style images copy the container variable KUBERNETES_PORT here."),
+                    StoreSetting.of(
+                                    "role_label",
+                                    Kind.TEXT,
+                                    "Name of the pod label that contains the member's role.")
                             .or("role"),
-                    StoreSetting.of("leader_label_value", Kind.TEXT, "Its value for the primary.")
+                    StoreSetting.of(
+                                    "leader_label_value",
+                                    Kind.TEXT,
+                                    "Value of the role label on the primary.")
                             .or("primary"),
-                    StoreSetting.of("follower_label_value", Kind.TEXT, "Its value for a standby.")
+                    StoreSetting.of(
+                                    "follower_label_value",
+                                    Kind.TEXT,
+                                    "Value of the role label on a replica.")
                             .or("replica"),
                     StoreSetting.of(
                                     "standby_leader_label_value",
                                     Kind.TEXT,
-                                    "Its value for the leader of a standby cluster.")
+                                    "Value of the role label on the leader of a standby cluster.")
                             .or("primary"),
                     StoreSetting.of(
                             "tmp_role_label",
                             Kind.TEXT,
-                            "A second label with the role in plain words, while services change"
-                                    + " over from one label or value to another."),
+                            "Name of a temporary second label with the default role names, for migrating Services to another label or value."),
                     StoreSetting.of(
                             "bootstrap_labels",
                             Kind.MAPPING,
-                            "Labels that the pod bears only while its data is being made."),
+                            "Labels that the pod has only while it bootstraps the cluster or creates a replica."),
                     StoreSetting.of(
                                     "bypass_api_service",
                                     Kind.FLAG,
-                                    "Whether the API servers are reached directly instead of"
-                                            + " through their service.")
+                                    "Whether to connect to the API servers directly instead of through the kubernetes Service.")
                             .or("false"),
                     StoreSetting.of(
                             "retriable_http_codes",
                             Kind.LIST,
-                            "More answers after which a request is made again; 429, 500, 502, 503"
-                                    + " and 504 always are."),
+                            "Additional HTTP status codes after which a request is retried. 429, 500, 502, 503 and 504 are always retried."),
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
-                            "Authorities that sign the API server's certificate; standard: those of"
-                                    + " the service account or the kubeconfig."),
+                            "CA certificate file for verifying the API server. Defaults to the CA of the service account or the kubeconfig."),
                     StoreSetting.of(
                             "context",
                             Kind.TEXT,
-                            "Outside of a pod: the context of the kubeconfig; standard: its current"
-                                    + " one."));
+                            "The kubeconfig context to use outside a pod. Defaults to the current context."));
 
     private SectionSettings() {}
 }

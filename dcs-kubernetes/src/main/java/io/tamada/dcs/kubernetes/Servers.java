@@ -7,7 +7,7 @@ import java.util.Map;
 import javax.net.ssl.HostnameVerifier;
 import okhttp3.HttpUrl;
 
-/// The addresses of the API server: the one that we were given, or those behind it.
+/// The addresses of the API server: the configured one, or the servers behind it.
 final class Servers {
 
     private static final Duration SHARE_MIN = Duration.ofSeconds(1);
@@ -21,17 +21,17 @@ final class Servers {
         this.all = List.of(given);
     }
 
-    /// True while the addresses behind the given one are to be asked for.
+    /// True while the addresses behind the configured one still need to be looked up.
     synchronized boolean isUnknown() {
         return !known;
     }
 
-    /// The given address will do.
+    /// Keeps using the configured address.
     synchronized void giveUp() {
         known = true;
     }
 
-    /// Takes the addresses of an Endpoints object.
+    /// Uses the addresses of an Endpoints object.
     synchronized void use(List<?> subsets) {
         List<HttpUrl> found = new ArrayList<>();
         for (Object subset : subsets) {
@@ -62,10 +62,11 @@ final class Servers {
         return all.getFirst();
     }
 
-    /// The others go first from now on. When all have failed, the given one is asked who they are.
+    /// Switches to the next server. When all have failed, they are looked up again through the
+    /// configured address.
     synchronized void failed(HttpUrl server) {
         if (!current().equals(server)) {
-            // Several requests fail with one server: the next one has not failed.
+            // Several requests can fail on the same server. Do not skip the next one.
             return;
         }
         if (all.size() > 1) {
@@ -76,15 +77,16 @@ final class Servers {
         }
     }
 
-    /// How much of the time a server gets, so that another one can be tried.
+    /// Returns the time allowed for one server, leaving time to try another.
     synchronized Duration share(Duration left) {
         Duration share = left.dividedBy(all.size());
         return share.compareTo(SHARE_MIN) >= 0 || left.compareTo(SHARE_MIN) < 0 ? share : SHARE_MIN;
     }
 
-    /// A server's certificate may name the given address only, whichever way it was reached.
-    HostnameVerifier verifier(HostnameVerifier standard) {
+    /// Also accepts a certificate for the configured address, whichever address was used to
+    /// connect.
+    HostnameVerifier verifier(HostnameVerifier fallback) {
         return (host, session) ->
-                standard.verify(host, session) || standard.verify(given.host(), session);
+                fallback.verify(host, session) || fallback.verify(given.host(), session);
     }
 }

@@ -1,4 +1,4 @@
-/// The store on Kubernetes: everything is kept in annotations, in Patroni's layout.
+/// The Kubernetes DCS backend, which stores all state in annotations using Patroni's layout.
 @NullMarked
 package io.tamada.dcs.kubernetes;
 

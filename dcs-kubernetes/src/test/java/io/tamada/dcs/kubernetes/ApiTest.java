@@ -46,7 +46,7 @@ class ApiTest {
             }
             proxy.halfOpen();
             assertThat(api.ask(REQUEST, Deadline.after(TIME, Duration.ofMillis(300))))
-                    .isInstanceOf(Answer.Silent.class);
+                    .isInstanceOf(Answer.NoResponse.class);
             assertThat(ask.call()).isInstanceOf(Answer.Answered.class);
         }
     }

@@ -32,7 +32,7 @@ class KubeObjectsTest {
     private static final TimeSource TIME = new SystemTime();
 
     private final ManualTime clock = new ManualTime();
-    private final AtomicReference<Consumer<Shelf>> listener = new AtomicReference<>(_ -> {});
+    private final AtomicReference<Consumer<ObjectCache>> listener = new AtomicReference<>(_ -> {});
     private ScriptedApi server;
     private Api api;
     private KubeObjects objects;
@@ -51,7 +51,7 @@ class KubeObjectsTest {
                                 Map.of("application", "tamada")),
                         new KubeObjects.Listener() {
                             @Override
-                            public void changed(Shelf now) {
+                            public void changed(ObjectCache now) {
                                 listener.get().accept(now);
                             }
 
@@ -158,7 +158,7 @@ class KubeObjectsTest {
         server.says(_ -> Reply.of(list(7, object("a", 3, "early"))));
         assertThat(objects.list(soon())).isNull();
         assertThat(
-                        objects.shelf().objects().values().stream()
+                        objects.cache().objects().values().stream()
                                 .map(KubeObject::annotations)
                                 .toList())
                 .isEqualTo(List.of(Map.of("value", "early")));

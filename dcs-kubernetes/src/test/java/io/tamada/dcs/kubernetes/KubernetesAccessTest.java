@@ -72,7 +72,7 @@ class KubernetesAccessTest extends OnApiServer {
         String before = namespace.object("endpoints", "demo");
         assertThat(acquire(open(namespace, "a")).toString())
                 .contains("the Endpoints object demo")
-                .contains("lacks labels of this cluster");
+                .contains("lacks the labels of this cluster");
         assertThat(namespace.object("endpoints", "demo")).isEqualTo(before);
     }
 
@@ -80,7 +80,7 @@ class KubernetesAccessTest extends OnApiServer {
     void a_member_that_is_no_pod_or_lacks_the_labels_is_told() throws Exception {
         TestNamespace namespace = namespace();
         assertThat(reason(publish(open(namespace, "a"), "a", MemberRole.REPLICA)))
-                .contains("there is no pod a in the namespace " + namespace.name());
+                .contains("pod a not found in the namespace " + namespace.name());
         server().pod(namespace.name(), "b", "{application: tamada}", "10.1.0.9");
         String before = namespace.object("pods", "b");
         assertThat(reason(publish(open(namespace, "b"), "b", MemberRole.REPLICA)))
@@ -102,13 +102,14 @@ class KubernetesAccessTest extends OnApiServer {
                         .formatted(namespace.name());
         DistributedConfigStore store =
                 closing(namespace.open("a", TTL, Map.of("namespace", "nowhere")));
-        assertThat(problem(store)).contains("not allowed to list pods in the namespace nowhere");
+        assertThat(problem(store))
+                .contains("permission denied to list pods in the namespace nowhere");
         server().ask("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", everything);
         Eventually.await("the right counts", () -> problem(store).equals("none"));
         WriteResult claim =
                 store.write(new DcsEntry.Initialize(null), Precondition.absent(), soon());
-        assertThat(reason(claim)).isEqualTo("there is no namespace nowhere");
-        assertThat(acquire(store).toString()).contains("there is no namespace nowhere");
+        assertThat(reason(claim)).isEqualTo("namespace not found: nowhere");
+        assertThat(acquire(store).toString()).contains("namespace not found: nowhere");
     }
 
     @Test
@@ -118,7 +119,7 @@ class KubernetesAccessTest extends OnApiServer {
         assertThat(problem(store)).isEqualTo("none");
         Files.writeString(namespace.account().resolve("token"), "expired");
         DistributedConfigStore other = open(namespace, null);
-        assertThat(problem(other)).contains("doesn't accept the service account's token");
+        assertThat(problem(other)).contains("rejected the service account's token");
         server().renewToken(namespace.name(), namespace.account(), Duration.ofHours(1));
         assertThat(problem(other)).isEqualTo("none");
     }

@@ -66,15 +66,15 @@ class KubernetesSettingsTest {
             quoteCharacter = '`',
             value = {
                 "{}|kubernetes.labels: is missing",
-                "{\"labels\": \"x\"}|kubernetes.labels: 'x' is no mapping",
+                "{\"labels\": \"x\"}|kubernetes.labels: 'x' is not a mapping",
                 "{\"labels\": {\"a\": \"b\"}, \"use_endpoints\": 7}|kubernetes.use_endpoints: '7'",
                 "{\"labels\": {\"a\": \"b\"}, \"ports\": [{\"port\": 0}]}|kubernetes.ports:"
                         + " '{port=0}'",
-                "{\"labels\": {\"a\": \"b\"}, \"ports\": 5432}|kubernetes.ports: '5432' is no list",
+                "{\"labels\": {\"a\": \"b\"}, \"ports\": 5432}|kubernetes.ports: '5432' is not a list",
                 "{\"labels\": {\"a\": \"b\"}, \"retriable_http_codes\":"
                         + " 200}|kubernetes.retriable_http_codes: '200'",
                 "{\"labels\": {\"a\": \"b\"}, \"cacert\": \"/nowhere\"}|kubernetes.cacert: /nowhere"
-                        + " can't be read",
+                        + " does not exist or is not readable",
             })
     void what_is_wrong_is_named(String section, String message) {
         assertThatExceptionOfType(IllegalArgumentException.class)
@@ -110,21 +110,21 @@ class KubernetesSettingsTest {
     void a_context_that_is_not_there_is_told_with_those_that_are() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> credentials("three", TWO_CONTEXTS))
-                .withMessageStartingWith("kubernetes.context: 'three' is not in ")
-                .withMessageEndingWith("there are [one, two]");
+                .withMessageStartingWith("kubernetes.context: 'three' not found in ")
+                .withMessageEndingWith("available contexts: [one, two]");
     }
 
     @Test
     void what_is_no_kubeconfig_is_told() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> credentials("", "- a list"))
-                .withMessageContaining("is no kubeconfig");
+                .withMessageContaining("is not a valid kubeconfig");
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() ->
                         Credentials.of(
                                 of("{\"labels\": {\"a\": \"b\"}}"),
                                 Map.of("HOME", "/nowhere"),
                                 Path.of("/nowhere")))
-                .withMessageContaining("run it in a pod, or set KUBECONFIG");
+                .withMessageContaining("run in a pod or set KUBECONFIG");
     }
 }

@@ -27,12 +27,12 @@ class LayoutTest {
     }
 
     private static ClusterView view(KubeObject... objects) {
-        Shelf shelf = Shelf.EMPTY.listed(9, List.of(objects));
+        ObjectCache cache = ObjectCache.EMPTY.listed(9, List.of(objects));
         KubeObject pod =
                 object("demo-0", Map.of("status", "{\"state\":\"running\",\"role\":\"replica\"}"));
         return ClusterCodec.decode(
                 ENDPOINTS.entries(
-                        shelf, Shelf.EMPTY.listed(9, List.of(pod, object("x", Map.of())))));
+                        cache, ObjectCache.EMPTY.listed(9, List.of(pod, object("x", Map.of())))));
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The latest changed keys, for those who wait for a change at the leader.
+/// The most recently changed keys, for watch requests on the leader.
 final class ChangeLog {
 
     private static final int KEPT = 256;
@@ -21,9 +21,10 @@ final class ChangeLog {
 
     private record Change(long revision, String key) {}
 
-    /// Notes what a command changed, and the revision after it.
+    /// Records the keys that a command changed, and the revision after it.
     ///
-    /// @param keys none when the state came as a whole: then nobody can tell what led to it
+    /// @param keys empty if the state was loaded from a snapshot, so that the individual changes
+    ///   are unknown
     void changed(long newRevision, List<String> keys) {
         lock.lock();
         try {
@@ -46,7 +47,7 @@ final class ChangeLog {
         }
     }
 
-    /// Whether this node answers: only while it leads does it hear of changes at once.
+    /// Sets whether this node serves watches. Only the leader learns of changes immediately.
     void serve(boolean leading) {
         lock.lock();
         try {
@@ -59,7 +60,7 @@ final class ChangeLog {
 
     /// Waits for a change after a revision.
     ///
-    /// @return null when this node does not lead, or no longer
+    /// @return null if this node is not the leader
     Reply.@Nullable Changes await(long since, int millis) throws InterruptedException {
         long left = TimeUnit.MILLISECONDS.toNanos(millis);
         lock.lock();

@@ -12,22 +12,22 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the leader again and again to tell of the next change, and passes it on as hints.
+/// Long-polls the Raft leader for changes and delivers them as hints.
 ///
-/// Followers ask too: they apply a change only when the leader has next told them what is
-/// committed.
+/// Followers poll too, because they apply a change only after the leader's next message reports it
+/// as committed.
 final class ChangeWatch implements AutoCloseable {
 
     private static final int WAIT_MILLIS = 20_000;
     private static final int SEARCH_MILLIS = 500;
     private static final int PAUSE_MILLIS = 50;
 
-    private final Asking client;
+    private final RaftRequestSender client;
     private final KeyPaths paths;
     private final TimeSource time;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
-    /// One subscription: a listener may be registered twice, and each ends by itself.
+    /// One subscription. A listener may be registered twice, and each subscription ends separately.
     private static final class Subscriber {
         final WakeUps wakeUps;
 
@@ -39,7 +39,7 @@ final class ChangeWatch implements AutoCloseable {
     private @Nullable Thread thread;
     private volatile boolean closed;
 
-    ChangeWatch(Asking client, KeyPaths paths, TimeSource time) {
+    ChangeWatch(RaftRequestSender client, KeyPaths paths, TimeSource time) {
         this.client = client;
         this.paths = paths;
         this.time = time;
@@ -63,10 +63,11 @@ final class ChangeWatch implements AutoCloseable {
         boolean connected = false;
         try {
             while (!closed) {
-                // That there is a leader again is worth an answer at once, without any change.
+                // While disconnected, request an immediate response, so that a new leader is
+                // reported even without a change.
                 Reply reply =
                         client.ask(
-                                new Ask.Await(revision, connected ? WAIT_MILLIS : 0),
+                                new RaftRequest.Await(revision, connected ? WAIT_MILLIS : 0),
                                 Deadline.after(
                                         time,
                                         Duration.ofMillis(
@@ -82,7 +83,8 @@ final class ChangeWatch implements AutoCloseable {
                     }
                     revision = now;
                 } else {
-                    // A node that could not be opened anew says so without looking for a leader.
+                    // A node that could not be reopened fails immediately, without searching for a
+                    // leader.
                     Thread.sleep(PAUSE_MILLIS);
                 }
             }

@@ -15,36 +15,36 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the leader and asks it.
+/// Finds the Raft leader and sends requests to it.
 ///
-/// A question that certainly was not dealt with is put again, to the next or to who is said to
-/// lead, until the deadline. One that may have been dealt with is put again only if that does no
-/// harm.
-final class GroupClient implements Asking {
+/// A request that certainly was not processed is retried until the deadline, on the reported leader
+/// or the next node. A request that may have been processed is retried only if a duplicate is
+/// harmless.
+final class GroupClient implements RaftRequestSender {
 
     private static final int PAUSE_MILLIS = 25;
 
     private final Caller caller;
     private final List<Address> nodes;
     private final @Nullable Address self;
-    private final @Nullable LeaderDesk desk;
+    private final @Nullable RaftRequestHandler handler;
     private final long attemptMillis;
     private volatile @Nullable Address hint;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /// @param nodes whom to ask while no leader is known
-    /// @param self this node, which is asked without the network; null for a client
-    /// @param attempt an answer that takes longer is taken for lost
+    /// @param nodes the nodes to try while no leader is known
+    /// @param self the local node, which is called without the network; null for a client
+    /// @param attempt the timeout of one attempt
     GroupClient(
             Caller caller,
             List<Address> nodes,
             @Nullable Address self,
-            @Nullable LeaderDesk desk,
+            @Nullable RaftRequestHandler handler,
             Duration attempt) {
         this.caller = caller;
         this.nodes = nodes;
         this.self = self;
-        this.desk = desk;
+        this.handler = handler;
         this.attemptMillis = attempt.toMillis();
     }
 
@@ -53,9 +53,9 @@ final class GroupClient implements Asking {
     private record Attempt(@Nullable Reply reply, boolean sent, String problem) {}
 
     @Override
-    public Reply ask(Ask ask, Deadline by) throws InterruptedException {
-        String problem = "no deadline left";
-        // An answer that is there at once would hide the interrupt.
+    public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
+        String problem = "deadline expired before the request was sent";
+        // An immediate response would hide the interrupt.
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -63,8 +63,8 @@ final class GroupClient implements Asking {
             Address to = next();
             int millis = millis(ask, by);
             Attempt attempt =
-                    to.equals(self) && desk != null
-                            ? new Attempt(desk.answer(ask, millis), true, "")
+                    to.equals(self) && handler != null
+                            ? new Attempt(handler.answer(ask, millis), true, "")
                             : remote(to, ask, millis);
             switch (attempt.reply) {
                 case null -> {
@@ -75,7 +75,7 @@ final class GroupClient implements Asking {
                     forget(to);
                 }
                 case Reply.NotLeader(Address leader) -> {
-                    problem = "no leader of the group is known at " + to;
+                    problem = "no Raft leader is known at " + to;
                     hint = leader;
                     if (leader != null && !leader.equals(to)) {
                         continue;
@@ -99,21 +99,21 @@ final class GroupClient implements Asking {
             }
             Thread.sleep(Math.min(PAUSE_MILLIS, Math.max(1, by.remaining().toMillis())));
         }
-        return new Reply.Failed("store unreachable: " + problem);
+        return new Reply.Failed("DCS unreachable: " + problem);
     }
 
-    /// Asks one node once.
-    @Nullable Reply askOne(Address node, Ask ask, int millis) throws InterruptedException {
+    /// Sends a request to one node, without retries.
+    @Nullable Reply askOne(Address node, RaftRequest ask, int millis) throws InterruptedException {
         return remote(node, ask, millis).reply;
     }
 
-    private int millis(Ask ask, Deadline by) {
-        long wait = ask instanceof Ask.Await await ? await.millis() : 0;
+    private int millis(RaftRequest ask, Deadline by) {
+        long wait = ask instanceof RaftRequest.Await await ? await.millis() : 0;
         return (int) Math.max(1, Math.min(by.remaining().toMillis(), attemptMillis + wait));
     }
 
     private Address next() {
-        Address local = desk == null ? null : desk.leader();
+        Address local = handler == null ? null : handler.leader();
         Address known = local == null ? hint : local;
         return known == null
                 ? nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size()))
@@ -126,10 +126,10 @@ final class GroupClient implements Asking {
         }
     }
 
-    /// The leader has changed: what is on its way to the one before is lost, and better known so
-    /// now. Others only say who leads, and are left to do so.
+    /// Disconnects from the previous leader, so that requests to it fail now instead of timing out.
+    /// Other nodes only redirect, so their connections are kept.
     void leaderChanged() {
-        Address leader = desk == null ? null : desk.leader();
+        Address leader = handler == null ? null : handler.leader();
         if (leader == null) {
             return;
         }
@@ -139,12 +139,12 @@ final class GroupClient implements Asking {
         }
     }
 
-    private Attempt remote(Address to, Ask ask, int millis) throws InterruptedException {
+    private Attempt remote(Address to, RaftRequest ask, int millis) throws InterruptedException {
         CompletableFuture<Attempt> done = new CompletableFuture<>();
         caller.call(
                 to,
                 Messages.ASK,
-                Ask.bytes(ask, millis),
+                RaftRequest.bytes(ask, millis),
                 millis,
                 new Caller.Answer() {
                     @Override
@@ -156,7 +156,7 @@ final class GroupClient implements Asking {
                                     new Attempt(
                                             null,
                                             true,
-                                            "a garbled answer from " + to + ": " + e.getMessage()));
+                                            "invalid response from " + to + ": " + e.getMessage()));
                         }
                     }
 
@@ -168,7 +168,7 @@ final class GroupClient implements Asking {
         try {
             return done.get(millis + 250L, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return new Attempt(null, true, "no answer from " + to);
+            return new Attempt(null, true, "no response from " + to);
         }
     }
 }

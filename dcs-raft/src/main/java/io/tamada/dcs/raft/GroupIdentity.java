@@ -10,44 +10,44 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Gives a group its ID, and makes this node present it.
+/// Assigns a Raft group its ID, and makes this node present it in handshakes.
 ///
-/// The ID is an ordinary key that the first node to find it missing creates. So a new group and an
-/// existing one get theirs in the same way, and nodes of a version without IDs replicate it like
-/// any other key. Each node keeps a copy in its folder, because after a restart the log is not
-/// applied before a leader has been heard.
+/// The ID is an ordinary key, created by the first node that finds it missing. New and existing
+/// groups therefore get an ID in the same way, and versions without IDs replicate it like any other
+/// key. Each node keeps a copy in its directory, because after a restart the log is not applied
+/// until a leader makes contact.
 final class GroupIdentity {
 
-    /// No cluster's prefix covers it: those begin with a slash.
+    /// Outside every cluster's prefix, because those start with a slash.
     static final String KEY = "raft-group-id";
 
     private static final System.Logger LOG = System.getLogger(GroupIdentity.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private final DataFolder folder;
+    private final RaftDirectory directory;
     private final Network network;
     private final RaftMachine machine;
-    private final Asking group;
+    private final RaftRequestSender group;
     private final TimeSource time;
 
     GroupIdentity(
-            DataFolder folder,
+            RaftDirectory directory,
             Network network,
             RaftMachine machine,
-            Asking group,
+            RaftRequestSender group,
             TimeSource time) {
-        this.folder = folder;
+        this.directory = directory;
         this.network = network;
         this.machine = machine;
         this.group = group;
         this.time = time;
     }
 
-    /// Presents the ID that the node's data has. A snapshot that an older version took can have one
-    /// although the folder has no copy.
+    /// Presents the ID from the node's data. A snapshot taken by an older version can contain one
+    /// even if the directory has no copy.
     void restore() {
-        network.belongTo(applied().orElseGet(folder::groupId));
+        network.belongTo(applied().orElseGet(directory::groupId));
     }
 
     /// Returns when the group has an ID, and this node presents it and has it on disk.
@@ -60,8 +60,8 @@ final class GroupIdentity {
         }
         GroupId id = applied().orElseThrow();
         network.belongTo(id);
-        if (!id.equals(folder.groupId())) {
-            folder.saveGroupId(id);
+        if (!id.equals(directory.groupId())) {
+            directory.saveGroupId(id);
             LOG.log(System.Logger.Level.INFO, "raft: this node belongs to group " + id);
         }
     }
@@ -71,7 +71,7 @@ final class GroupIdentity {
         Command put =
                 new Command.Put(
                         KEY, GroupId.random().toString(), new Command.Condition.Absent(), 0);
-        Ask proposal = new Ask.Propose(CommandCodec.bytes(put), true);
+        RaftRequest proposal = new RaftRequest.Propose(CommandCodec.bytes(put), true);
         while (!(group.ask(proposal, Deadline.after(time, TIMEOUT)) instanceof Reply.Decided)) {
             Thread.sleep(POLL_INTERVAL);
         }

@@ -9,16 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a node becomes one of the group, on a thread of its own that ends when it is.
+/// Joins a node to its Raft group, on a thread that exits when the node has joined.
 ///
-/// A node without data first asks the others. If one of them has a log, the group exists, and this
-/// node is new or has lost its data: it starts without any idea of who the members are, does not
-/// vote ([VoteGate]), asks the leader to be added, and votes from when it has all that was
-/// committed when the leader answered. If a majority of the nodes that it knows of has no log
-/// either, itself included, the group is founded by all of them. Otherwise it goes on asking.
+/// A node without data first queries the others. If one of them has a log, the group exists, and
+/// this node is new or has lost its data. It starts without a member list, does not vote
+/// ([VoteGate]), and requests to be added. It votes once it has applied everything that was
+/// committed when the leader responded. If a majority of the configured nodes, including itself,
+/// has no log, they form a new group. Otherwise it keeps querying.
 ///
-/// A node whose data is damaged gives it up once the others have a leader without it, who has all
-/// that was ever acknowledged, and then joins as one that has lost its data.
+/// A node with damaged data moves it aside once the others have elected a leader without it,
+/// because that leader has every acknowledged entry. It then joins like a node that has lost its
+/// data.
 final class Membership implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Membership.class.getName());
@@ -28,7 +29,7 @@ final class Membership implements AutoCloseable {
 
     private final RaftNode node;
     private final RaftSettings settings;
-    private final DataFolder folder;
+    private final RaftDirectory directory;
     private final VoteGate gate;
     private final GroupIdentity identity;
     private final GroupClient client;
@@ -38,14 +39,14 @@ final class Membership implements AutoCloseable {
     Membership(
             RaftNode node,
             RaftSettings settings,
-            DataFolder folder,
+            RaftDirectory directory,
             VoteGate gate,
             GroupIdentity identity,
             GroupClient client,
             TimeSource time) {
         this.node = node;
         this.settings = settings;
-        this.folder = folder;
+        this.directory = directory;
         this.gate = gate;
         this.identity = identity;
         this.client = client;
@@ -61,7 +62,7 @@ final class Membership implements AutoCloseable {
             long begun = time.nanos();
             if (node.isDamaged()) {
                 replaceData();
-            } else if (folder.isFresh()) {
+            } else if (directory.isFresh()) {
                 foundOrJoin();
             }
             long index = join();
@@ -69,32 +70,34 @@ final class Membership implements AutoCloseable {
                 Thread.sleep(PAUSE_MILLIS);
             }
             identity.establish();
-            if (folder.isJoining()) {
+            if (directory.isJoining()) {
                 outlastElections(begun);
-                folder.joined();
+                directory.joined();
                 LOG.log(
                         System.Logger.Level.INFO,
-                        "raft: " + node.self() + " has caught up with its group and votes");
+                        "raft: "
+                                + node.self()
+                                + " has caught up with the group and is now a voter");
             }
             gate.open();
         } catch (InterruptedException _) {
             // The node is being closed.
         } catch (IOException | RuntimeException e) {
-            node.broken("it cannot join its group: " + e);
+            node.broken("cannot join the Raft group: " + e);
         }
     }
 
     private void replaceData() throws InterruptedException, IOException {
         Reply reply;
         do {
-            reply = client.ask(new Ask.Members(), Deadline.after(time, ASK_AGAIN));
+            reply = client.ask(new RaftRequest.Members(), Deadline.after(time, ASK_AGAIN));
         } while (!(reply instanceof Reply.Members));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "raft: "
                         + node.self()
-                        + " gets the others' data; its own is kept in "
-                        + folder.setAside());
+                        + " is copying the data from the other nodes; its previous data is kept in "
+                        + directory.setAside());
         node.startConsensus(List.of());
     }
 
@@ -102,13 +105,13 @@ final class Membership implements AutoCloseable {
         while (true) {
             int without = 1;
             for (Address partner : settings.partners()) {
-                Reply reply = client.askOne(partner, new Ask.Census(), CENSUS_MILLIS);
+                Reply reply = client.askOne(partner, new RaftRequest.Census(), CENSUS_MILLIS);
                 if (reply instanceof Reply.Census(boolean hasLog)) {
                     if (hasLog) {
                         LOG.log(
                                 System.Logger.Level.INFO,
-                                "raft: " + node.self() + " joins the group of " + partner);
-                        folder.beginJoining();
+                                "raft: " + node.self() + " is joining the group of " + partner);
+                        directory.beginJoining();
                         node.startConsensus(List.of());
                         return;
                     }
@@ -124,18 +127,19 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /// Asks until the leader says that this node is a member.
+    /// Repeats the join request until the leader confirms membership.
     private long join() throws InterruptedException {
         while (true) {
-            Reply reply = client.ask(new Ask.Join(node.self()), Deadline.after(time, ASK_AGAIN));
+            Reply reply =
+                    client.ask(new RaftRequest.Join(node.self()), Deadline.after(time, ASK_AGAIN));
             if (reply instanceof Reply.Joined(long index)) {
                 return index;
             }
         }
     }
 
-    /// A vote that was given before the data was lost counts for one election at most: not until
-    /// that is over.
+    /// Waits for any election in progress to end. A vote cast before the data was lost can affect
+    /// at most that election.
     private void outlastElections(long begunNanos) throws InterruptedException {
         RaftSettings.Timing timing = settings.timing();
         Duration wait = timing.election().plus(timing.spread()).multipliedBy(3);

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Feeds the committed log to the [KvMachine], on the consensus library's one thread for it.
+/// Applies the committed log to the [KvMachine], on the consensus library's state machine thread.
 final class RaftMachine extends StateMachineAdapter {
 
     private static final System.Logger LOG = System.getLogger(RaftMachine.class.getName());
@@ -39,9 +39,9 @@ final class RaftMachine extends StateMachineAdapter {
     private volatile long appliedIndex;
     private volatile @Nullable Address leader;
 
-    /// Hears what happens to the node, on the library's threads: must return at once.
+    /// Receives node events on the library's threads. Must not block.
     interface Listener {
-        /// The node began or ceased to lead, or follows somebody else.
+        /// The node gained or lost leadership, or follows a different leader.
         void leaderChanged();
 
         /// Entries were applied.
@@ -50,11 +50,11 @@ final class RaftMachine extends StateMachineAdapter {
         /// A session was opened or renewed.
         void granted(long ttlNanos);
 
-        /// The node has stopped working for good.
+        /// The node has failed permanently.
         void broken(String problem);
     }
 
-    /// A command on its way through the log.
+    /// A proposed command that is waiting to be applied.
     static final class Proposal implements Closure {
         final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
@@ -136,8 +136,8 @@ final class RaftMachine extends StateMachineAdapter {
         return appliedIndex;
     }
 
-    /// The leader that the library told of last. To ask it now is to wait for its lock, and so
-    /// maybe for the disk.
+    /// Returns the leader that the library last reported. Querying the library would wait for its
+    /// lock, and possibly for the disk.
     @Nullable Address leader() {
         return leader;
     }
@@ -187,8 +187,8 @@ final class RaftMachine extends StateMachineAdapter {
         listener.broken(String.valueOf(error.getStatus()));
     }
 
-    /// Only this thread changes the machine, so it needs no lock to read it; and commands wait for
-    /// this thread, so it doesn't wait for the disk.
+    /// Serializes without a lock, because only this thread changes the machine. Writes on another
+    /// thread, so that commands do not wait for the disk.
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         byte[] state = CommandCodec.written(machine::save);
@@ -200,7 +200,7 @@ final class RaftMachine extends StateMachineAdapter {
             SnapshotFile.write(Path.of(writer.getPath()), state);
             return writer.addFile(SnapshotFile.NAME)
                     ? Status.OK()
-                    : new Status(RaftError.EIO, "cannot add the snapshot's file");
+                    : new Status(RaftError.EIO, "cannot add the snapshot file");
         } catch (IOException e) {
             return new Status(RaftError.EIO, "cannot write a snapshot: %s", e.getMessage());
         }

@@ -12,11 +12,11 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
+import io.tamada.dcs.raft.wire.HeartbeatScaler;
 import io.tamada.dcs.raft.wire.Listener;
 import io.tamada.dcs.raft.wire.Messages;
 import io.tamada.dcs.raft.wire.Network;
-import io.tamada.dcs.raft.wire.Pace;
-import io.tamada.dcs.raft.wire.RaftAnswers;
+import io.tamada.dcs.raft.wire.RaftRpcHandlers;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.dcs.raft.wire.WireTimers;
 import io.tamada.ha.time.TimeSource;
@@ -33,49 +33,47 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A member of the group with a vote and with the data: network, log, machine and the consensus
-/// library's node.
+/// A voting Raft node with its data: network, log, state machine and the consensus library's node.
 final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     static final String GROUP = "tamada";
 
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
-    /// So many entries are kept between two snapshots: the log stays at a few megabytes.
+    /// The number of entries between two snapshots. It limits the log to a few megabytes.
     private static final int SNAPSHOT_EVERY = 4096;
 
-    private static final int QUESTIONS_MAX = 256;
+    private static final int REQUESTS_MAX = 256;
 
     private static final int ROOM_BYTES = 4 << 20;
 
-    /// How long the first node of a new group waits before it stands for election, and the random
-    /// part that is added to it.
+    /// The election timeout of the first node of a new group, and the maximum jitter added to it.
     private static final int FIRST_ELECTION_MILLIS = 150;
 
     private static final int FIRST_ELECTION_SPREAD_MILLIS = 100;
 
     private final RaftSettings settings;
     private final Address self;
-    private final DataFolder folder;
+    private final RaftDirectory directory;
     private final Listener listener;
     private final ScheduledThreadPoolExecutor timer = WireTimers.scheduler("raft-timer");
-    private final FixedThreadsExecutorGroup appenders = NodeOptionsOf.appenders();
+    private final FixedThreadsExecutorGroup appenders = NodeOptionsFactory.appenders();
     private final Executor perTask = task -> Thread.ofVirtual().name("raft-call").start(task);
-    private final Semaphore questions = new Semaphore(QUESTIONS_MAX);
+    private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
     private final Caller consensusCaller;
     private final Caller storeCaller;
     private final LogStorage log;
     private final RaftMachine machine;
-    private final LeaderDesk desk;
+    private final RaftRequestHandler handler;
     private final GroupClient client;
     private final Ticker ticker;
     private final @Nullable String damage;
     private final VoteGate gate;
     private final GroupIdentity identity;
     private final Membership membership;
-    private final Succession succession;
-    private final Pace pace;
-    private final Rhythm rhythm;
+    private final GroupReplacement replacement;
+    private final HeartbeatScaler scaler;
+    private final HeartbeatTiming heartbeatTiming;
     private volatile @Nullable Node node;
     private volatile boolean closed;
     private volatile boolean founding;
@@ -87,55 +85,56 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             RaftSettings settings,
             Network network,
             Listener listener,
-            DataFolder folder,
+            RaftDirectory directory,
             TimeSource time,
             Runnable whenBroken) {
         this.whenBroken = whenBroken;
         this.settings = settings;
         this.self = Objects.requireNonNull(settings.self());
-        this.folder = folder;
+        this.directory = directory;
         this.listener = listener;
         RaftSettings.Timing timing = settings.timing();
         int connectMillis = (int) Math.min(2_000, timing.connection().toMillis());
-        long silence = timing.connection().toMillis();
-        this.consensusCaller = new Caller(network, timer, connectMillis, silence);
-        this.storeCaller = new Caller(network, timer, connectMillis, silence);
+        long idleTimeout = timing.connection().toMillis();
+        this.consensusCaller = new Caller(network, timer, connectMillis, idleTimeout);
+        this.storeCaller = new Caller(network, timer, connectMillis, idleTimeout);
         this.machine = new RaftMachine(self, time, this);
-        this.log = NodeOptionsOf.log(folder, machine.clock()::received);
-        this.desk = new LeaderDesk(machine, log);
+        this.log = NodeOptionsFactory.log(directory, machine.clock()::received);
+        this.handler = new RaftRequestHandler(machine, log);
         this.client =
-                new GroupClient(storeCaller, settings.nodes(), self, desk, timing.connection());
-        this.ticker = new Ticker(machine, desk, timer);
-        this.damage = folder.isFresh() ? null : folder.damage();
-        this.gate = new VoteGate(!folder.isJoining() && !folder.isFresh() && damage == null);
-        RaftAnswers.register(listener, gate, perTask);
-        this.pace = new Pace(timing.heartbeat());
-        this.rhythm = new Rhythm(timing, pace, this::waitForLeader, timer);
-        this.identity = new GroupIdentity(folder, network, machine, client, time);
-        this.membership = new Membership(this, settings, folder, gate, identity, client, time);
+                new GroupClient(storeCaller, settings.nodes(), self, handler, timing.connection());
+        this.ticker = new Ticker(machine, handler, timer);
+        this.damage = directory.isFresh() ? null : directory.damage();
+        this.gate = new VoteGate(!directory.isJoining() && !directory.isFresh() && damage == null);
+        RaftRpcHandlers.register(listener, gate, perTask);
+        this.scaler = new HeartbeatScaler(timing.heartbeat());
+        this.heartbeatTiming = new HeartbeatTiming(timing, scaler, this::waitForLeader, timer);
+        this.identity = new GroupIdentity(directory, network, machine, client, time);
+        this.membership = new Membership(this, settings, directory, gate, identity, client, time);
         listener.answer(Messages.ASK, this::asked);
-        this.succession = new Succession(this, settings, folder, network, timer);
-        network.onForeignGroup(succession::suspect);
+        this.replacement = new GroupReplacement(this, settings, directory, network, timer);
+        network.onForeignGroup(replacement::suspect);
     }
 
-    /// Takes folder and port, and starts. Whether there is a leader is seen by asking.
+    /// Locks the directory, binds the port and starts the node. Does not wait for a leader.
     ///
-    /// @param whenBroken is called when the node has stopped working for good; must return at once
-    /// @throws IllegalArgumentException when the folder or the port cannot be had, with what to do
+    /// @param whenBroken called when the node has failed permanently; must not block
+    /// @throws IllegalArgumentException if the directory or port is unavailable; the message
+    ///   includes the fix
     static RaftNode open(
             RaftSettings settings, Network network, TimeSource time, Runnable whenBroken) {
         Address self = Objects.requireNonNull(settings.self());
-        LibraryNoise.quieten();
+        LibraryLogging.disableByDefault();
         ProtobufMsgFactory.load();
-        DataFolder folder = DataFolder.open(settings.dataDir(), self);
+        RaftDirectory directory = RaftDirectory.open(settings.dataDir(), self);
         Listener listener;
         try {
             listener = Listener.bind(network, Objects.requireNonNull(settings.bind()));
         } catch (RuntimeException e) {
-            folder.close();
+            directory.close();
             throw e;
         }
-        RaftNode node = new RaftNode(settings, network, listener, folder, time, whenBroken);
+        RaftNode node = new RaftNode(settings, network, listener, directory, time, whenBroken);
         try {
             node.begin();
             return node;
@@ -146,44 +145,42 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     private void begin() {
-        // A node that is started can stand for election at once.
+        // A started node can stand for election immediately.
         identity.restore();
         if (damage != null) {
-            desk.hasDamagedLog();
-            tellDamage();
-        } else if (!folder.isFresh()) {
-            startConsensus(folder.isJoining() ? List.of() : settings.nodes());
+            handler.hasDamagedLog();
+            reportDamage();
+        } else if (!directory.isFresh()) {
+            startConsensus(directory.isJoining() ? List.of() : settings.nodes());
             identity.restore();
         }
         listener.start();
         membership.start();
     }
 
-    private void tellDamage() {
-        String state = folder.isSuperseded() ? "outdated" : "damaged";
-        String what = "raft: the data in " + folder + " is " + state + " (" + damage + "): ";
+    private void reportDamage() {
+        String state = directory.isSuperseded() ? "outdated" : "damaged";
+        String what = "raft: the data in " + directory + " is " + state + " (" + damage + "): ";
         if (settings.nodes().size() == 1) {
             throw new IllegalArgumentException(
                     what
-                            + "no other node has it; move the folder away to begin with an empty"
-                            + " store, into which the members write all keys again");
+                            + "no other node has a copy; move the directory away to start with an empty DCS, and the members will write their keys again");
         }
         LOG.log(
                 System.Logger.Level.ERROR,
                 what
-                        + "this node gets the others' data as soon as they have a majority without"
-                        + " it; where they can't have one any more, the store has to begin anew, see"
-                        + " \"Restore after a disaster\" in docs/operations.md");
+                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see \"Restore after a disaster\" in docs/operations.md");
     }
 
-    /// Whether its data can't be read, so that it doesn't take part before it has the others'.
+    /// Whether the node's data is unreadable, so that it must copy the group's data before it
+    /// participates.
     boolean isDamaged() {
         return damage != null;
     }
 
-    /// Starts a new group together with all nodes that are configured. One of them, which all agree
-    /// on, stands for election right away: nobody has to wait until a leader is silent that never
-    /// was. The others would stand in their turn.
+    /// Starts a new group with all configured nodes. One node, chosen deterministically, starts an
+    /// election immediately, so the group does not wait for a full election timeout. The others use
+    /// their normal timeout.
     void foundGroup() {
         startConsensus(settings.nodes());
         Address first =
@@ -195,14 +192,13 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     private void endFounding() {
-        if (founding && desk.leader() != null) {
+        if (founding && handler.leader() != null) {
             founding = false;
             waitForLeader(settings.timing().election().toMillis());
         }
     }
 
-    /// From now on this node stands for election when the leader was silent for so long, and a
-    /// random time more.
+    /// Sets the election timeout, to which random jitter is added.
     private void waitForLeader(long millis) {
         standAfter((int) millis, (int) settings.timing().spread().toMillis());
     }
@@ -217,17 +213,17 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Starts the library's node.
     ///
-    /// @param initial the members as long as the log names none; empty for a node that waits to be
-    ///   given a log
+    /// @param initial the members to use while the log lists none; empty for a node that waits to
+    ///   receive a log
     void startConsensus(List<Address> initial) {
         PeerId id = peer(self);
         Configuration members = new Configuration(initial.stream().map(RaftNode::peer).toList());
         NodeManager.getInstance().addAddress(id.getEndpoint());
         try {
             NodeOptions options =
-                    NodeOptionsOf.node(
+                    NodeOptionsFactory.node(
                             settings,
-                            folder,
+                            directory,
                             members,
                             machine,
                             log,
@@ -235,20 +231,19 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                             gate,
                             appenders);
             Node started =
-                    ScopedValue.where(Pace.OF_NODE, pace)
+                    ScopedValue.where(HeartbeatScaler.OF_NODE, scaler)
                             .call(() ->
                                     RaftServiceFactory.createAndInitRaftNode(GROUP, id, options));
             node = started;
             waitForLeader(settings.timing().election().toMillis());
-            desk.serve(started);
+            handler.serve(started);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     "raft: cannot start with the data in "
-                            + folder
+                            + directory
                             + " ("
                             + e.getMessage()
-                            + "): repair it, or move the folder away so that this member gets its"
-                            + " data from the others",
+                            + "); repair it, or move the directory away so that this node copies the data from the other nodes",
                     e);
         }
     }
@@ -257,20 +252,21 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         return new PeerId(address.host(), address.port());
     }
 
-    private void asked(Listener.Question question) throws IOException {
-        Ask.Received received = Ask.read(question.body());
-        if (!questions.tryAcquire()) {
-            question.answer(Messages.ASK, Reply.bytes(new Reply.NotLeader(null)));
+    private void asked(Listener.IncomingRequest incoming) throws IOException {
+        RaftRequest.Received received = RaftRequest.read(incoming.body());
+        if (!requestPermits.tryAcquire()) {
+            incoming.answer(Messages.ASK, Reply.bytes(new Reply.NotLeader(null)));
             return;
         }
         perTask.execute(() -> {
             try {
-                question.answer(
-                        Messages.ASK, Reply.bytes(desk.answer(received.ask(), received.millis())));
+                incoming.answer(
+                        Messages.ASK,
+                        Reply.bytes(handler.answer(received.ask(), received.millis())));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
-                questions.release();
+                requestPermits.release();
             }
         });
     }
@@ -279,16 +275,16 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         return client;
     }
 
-    LeaderDesk desk() {
-        return desk;
+    RaftRequestHandler handler() {
+        return handler;
     }
 
     Address self() {
         return self;
     }
 
-    Succession succession() {
-        return succession;
+    GroupReplacement replacement() {
+        return replacement;
     }
 
     /// The voters according to this node's log, or the configured nodes if it has no readable log
@@ -309,32 +305,32 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                                 .toList());
     }
 
-    /// How far the log was applied here.
+    /// Returns the index of the last entry applied here.
     long appliedIndex() {
         Node here = node;
         return here == null ? 0 : here.getLastAppliedLogIndex();
     }
 
-    /// Whether its disk would take a whole segment of the log, and more.
+    /// Whether the disk has space for more than a full log segment.
     boolean hasRoom() {
-        return folder.hasRoomFor(ROOM_BYTES);
+        return directory.hasRoomFor(ROOM_BYTES);
     }
 
     boolean isClosed() {
         return closed;
     }
 
-    /// False while it joins: the group can't count on it in an election yet.
+    /// False while the node is joining and cannot vote yet.
     boolean votes() {
         return gate.isOpen();
     }
 
     @Override
     public void leaderChanged() {
-        Address leader = desk.leader();
+        Address leader = handler.leader();
         LOG.log(
                 System.Logger.Level.INFO,
-                leader == null ? "raft: no leader" : "raft: " + leader + " leads");
+                leader == null ? "raft: no leader" : "raft: " + leader + " is the leader");
         perTask.execute(() -> {
             endFounding();
             client.leaderChanged();
@@ -353,7 +349,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                 if (!status.isOk()) {
                     LOG.log(
                             System.Logger.Level.WARNING,
-                            "no snapshot was taken: " + status.getErrorMsg());
+                            "raft: failed to take a snapshot: " + status.getErrorMsg());
                 }
             });
         }
@@ -361,19 +357,20 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     @Override
     public void granted(long ttlNanos) {
-        rhythm.granted(ttlNanos);
+        heartbeatTiming.granted(ttlNanos);
     }
 
     @Override
     public void broken(String problem) {
-        LOG.log(System.Logger.Level.ERROR, "this raft node has stopped working: " + problem);
-        // Both the library and who joins the group may say so, and even of a node that was closed.
+        LOG.log(System.Logger.Level.ERROR, "raft: node failed: " + problem);
+        // Both the library and the join thread can report a failure, even after the node was
+        // closed.
         if (!closed && !broken.getAndSet(true)) {
             whenBroken.run();
         }
     }
 
-    /// Stops within a few seconds; hands the lead over first if it has it.
+    /// Stops within a few seconds. A leader transfers leadership first.
     @Override
     public void close() {
         if (closed) {
@@ -393,7 +390,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         listener.close();
         appenders.shutdownGracefully();
         timer.shutdownNow();
-        folder.close();
+        directory.close();
     }
 
     private static void joinFor(Node node, Duration limit) {
@@ -410,7 +407,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         joining.start();
         try {
             if (!joining.join(limit)) {
-                LOG.log(System.Logger.Level.WARNING, "the raft node takes long to stop");
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "raft: timed out waiting for the node to stop");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

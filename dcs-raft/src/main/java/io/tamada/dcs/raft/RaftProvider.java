@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import javax.net.ssl.SSLContext;
 
-/// Opens the embedded store from the `raft` section.
+/// The DCS provider for embedded Raft, configured by the `raft` section.
 ///
-/// A member with `self_addr` runs a node: it votes and keeps the data in `data_dir`. A member
-/// without one, and every tool, only asks the nodes in `partner_addrs`.
+/// A member with `self_addr` runs a Raft node, which votes and stores its data in `data_dir`. A
+/// member without it, and every tool, is only a client of the nodes in `partner_addrs`.
 public final class RaftProvider implements DcsProvider {
 
     private static final System.Logger LOG = System.getLogger(RaftProvider.class.getName());
@@ -76,7 +76,7 @@ public final class RaftProvider implements DcsProvider {
         if (settings.password() == null) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "raft.password is not set: whoever reaches the raft port can read and change the cluster's state");
+                    "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
         }
         PemTls tls = settings.tls();
         SSLContext context = tls == null ? null : tls.renewingContext();
@@ -85,7 +85,7 @@ public final class RaftProvider implements DcsProvider {
     }
 
     static RaftStore node(RaftSettings settings, Network network, KeyPaths paths, TimeSource time) {
-        LastingNode node = LastingNode.open(settings, network, time);
+        RecoveringNode node = RecoveringNode.open(settings, network, time);
         return new RaftStore(node, paths, time, node);
     }
 

@@ -12,12 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The `raft` section, checked.
+/// A validated `raft` section.
 ///
-/// @param self where others reach this node; null for a client that has no vote and no data
-/// @param bind where this node listens; null without `self`
+/// @param self the address at which other nodes reach this one; null for a client without a vote or
+///   data
+/// @param bind the listen address; null without `self`
 /// @param partners the other nodes
-/// @param password shared by all; null for none
+/// @param password shared by all nodes; null for none
 /// @param tls null without TLS
 record RaftSettings(
         @Nullable Address self,
@@ -37,7 +38,7 @@ record RaftSettings(
                     "connection_retry_time",
                     "leader_fallback_timeout");
 
-    /// What a URL without a port means.
+    /// The port for a URL that has none.
     static final int PORT = 2222;
 
     /// The section's settings, for validation and documentation.
@@ -46,46 +47,53 @@ record RaftSettings(
                     StoreSetting.of(
                             "self_addr",
                             Kind.TEXT,
-                            "Where the other nodes reach this one, as host:port; without it, this member asks and doesn't vote."),
+                            "Address at which the other Raft nodes reach this one, as host:port. If unset, this member is a non-voting client."),
                     StoreSetting.of(
                             "bind_addr",
                             Kind.TEXT,
-                            "Where this node listens, as host:port; standard: self_addr."),
+                            "Address on which this Raft node listens, as host:port. Defaults to self_addr."),
                     StoreSetting.of(
-                            "partner_addrs", Kind.LIST, "The other nodes, each as host:port."),
+                            "partner_addrs",
+                            Kind.LIST,
+                            "List of the other Raft nodes, each as host:port."),
                     StoreSetting.of(
                                     "data_dir",
                                     Kind.TEXT,
-                                    "Directory of the log and its snapshots.")
+                                    "Directory for the Raft log and snapshots.")
                             .or("."),
                     StoreSetting.of(
                                     "password",
                                     Kind.TEXT,
-                                    "Shared by all nodes: who doesn't know it is sent away, and traffic is encrypted.")
+                                    "Password shared by all nodes, used to authenticate and encrypt Raft traffic. If unset, anyone who can reach the Raft port can change the cluster state, unless TLS is configured.")
                             .asSecret(),
                     StoreSetting.of(
-                            "cafile", Kind.TEXT, "Authorities that sign the nodes' certificates."),
+                            "cafile",
+                            Kind.TEXT,
+                            "CA certificate file for verifying the other nodes."),
                     StoreSetting.of(
                             "certfile",
                             Kind.TEXT,
-                            "This node's certificate in PEM; switches TLS on, in every member."),
-                    StoreSetting.of("keyfile", Kind.TEXT, "Its key in PEM; standard: in certfile."),
+                            "Certificate file of this node in PEM format. Enables TLS, which must then be configured on every member."),
+                    StoreSetting.of(
+                            "keyfile",
+                            Kind.TEXT,
+                            "Private key file of this node in PEM format. Defaults to certfile."),
                     StoreSetting.of(
                                     "min_timeout",
                                     Kind.SECONDS,
-                                    "The shortest silence of the leader after which a node stands for election.")
+                                    "Minimum election timeout: how long a node waits without a leader heartbeat before it starts an election.")
                             .or("0.4"),
-                    StoreSetting.of("max_timeout", Kind.SECONDS, "The longest such silence.")
+                    StoreSetting.of("max_timeout", Kind.SECONDS, "Maximum election timeout.")
                             .or("1.4"),
                     StoreSetting.of(
                                     "connection_timeout",
                                     Kind.SECONDS,
-                                    "An answer that takes longer is given up.")
+                                    "Timeout for a request to another node.")
                             .or("3.5"),
                     StoreSetting.of(
                                     "append_entries_period",
                                     Kind.SECONDS,
-                                    "How often the leader gives a sign of life; when not given, three times per election timeout.")
+                                    "Interval between leader heartbeats. If unset, the leader sends three heartbeats per election timeout.")
                             .or("0.1"),
                     StoreSetting.of(
                                     "connection_retry_time",
@@ -102,12 +110,11 @@ record RaftSettings(
         partners = List.copyOf(partners);
     }
 
-    /// @param election a follower that hears nothing from its leader for so long stands for
-    ///   election, after a random part of `spread`
-    /// @param heartbeat how often the leader is heard of
-    /// @param connection an answer that takes longer is given up
-    /// @param given whether somebody chose any of this; otherwise it is as quick as it gets, and
-    ///   [Rhythm] slows it down
+    /// @param election the election timeout, to which a random part of `spread` is added
+    /// @param heartbeat the interval between leader heartbeats
+    /// @param connection the request timeout
+    /// @param given whether any timing setting is configured; otherwise these are the fastest
+    ///   values, and [HeartbeatTiming] scales them up
     record Timing(
             Duration election,
             Duration spread,
@@ -117,7 +124,8 @@ record RaftSettings(
 
     /// Reads the section.
     ///
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static RaftSettings of(ConfigDocument section) {
         Address self = address(section, "self_addr");
         Address bind = address(section, "bind_addr");
@@ -125,7 +133,7 @@ record RaftSettings(
         partners.remove(self);
         if (self == null && partners.isEmpty()) {
             throw new IllegalArgumentException(
-                    "raft: self_addr and partner_addrs are both missing: give at least one of them, as host:port");
+                    "raft: self_addr and partner_addrs are both missing; set at least one of them, as host:port");
         }
         String dir = text(section, "data_dir");
         return new RaftSettings(
@@ -176,7 +184,7 @@ record RaftSettings(
         }
         if (ca == null || certificate == null) {
             throw new IllegalArgumentException(
-                    "raft: TLS needs cafile and certfile (and keyfile, unless the key is in certfile), in every member");
+                    "raft: TLS requires cafile and certfile (and keyfile, unless the key is in certfile) on every member");
         }
         return new PemTls(
                 "raft",
@@ -214,9 +222,7 @@ record RaftSettings(
                     "more than append_entries_period = " + period);
         }
         double election = (min + max) / 2;
-        // Three signs of life per election timeout are enough; more only cost, unless they are
-        // asked
-        // for.
+        // Three heartbeats per election timeout are enough, unless more are configured.
         double heartbeat = section.at("append_entries_period") == null ? election / 3 : period;
         return new Timing(
                 millis(election),
@@ -262,11 +268,12 @@ record RaftSettings(
         try {
             return Path.of(text).toAbsolutePath();
         } catch (InvalidPathException e) {
-            throw new IllegalArgumentException("raft." + key + ": '" + text + "' is not a path", e);
+            throw new IllegalArgumentException(
+                    "raft." + key + ": '" + text + "' is not a valid path", e);
         }
     }
 
-    /// All nodes that are known of, this one first.
+    /// Returns all configured nodes, starting with this one.
     List<Address> nodes() {
         List<Address> all = new ArrayList<>();
         if (self != null) {

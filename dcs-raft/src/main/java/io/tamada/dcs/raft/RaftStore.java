@@ -22,13 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster's keys in the group's store.
+/// Stores one cluster's keys in the Raft group.
 ///
-/// Reads are answered by the leader after a majority has confirmed that it leads, so they show
-/// every write that was applied before. A call that nobody could answer in time is *unknown*.
+/// The leader serves a read after a majority has confirmed its leadership, so the read includes
+/// every earlier write. A call that times out has an *unknown* outcome.
 final class RaftStore implements KeyValueStore {
 
-    /// Sessions can't be shorter: an election of the raft leader has to fit in.
+    /// A session must outlast a Raft leader election.
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
     private static final Duration TTL_MAX = Duration.ofDays(1);
@@ -37,14 +37,14 @@ final class RaftStore implements KeyValueStore {
             new DcsCapabilities(
                     true, DcsCapabilities.Expiry.STORE, TTL_MIN, Duration.ofMillis(1), true, false);
 
-    private final Asking client;
+    private final RaftRequestSender client;
     private final KeyPaths paths;
     private final ChangeWatch watch;
     private final AutoCloseable group;
     private volatile boolean closed;
 
-    /// @param group what is closed with the store
-    RaftStore(Asking client, KeyPaths paths, TimeSource time, AutoCloseable group) {
+    /// @param group closed together with this object
+    RaftStore(RaftRequestSender client, KeyPaths paths, TimeSource time, AutoCloseable group) {
         this.client = client;
         this.paths = paths;
         this.watch = new ChangeWatch(client, paths, time);
@@ -58,7 +58,7 @@ final class RaftStore implements KeyValueStore {
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        return switch (ask(new Ask.Range(paths.prefix()), by)) {
+        return switch (ask(new RaftRequest.Range(paths.prefix()), by)) {
             case Reply.Entries(List<KvEntry> entries) -> new Range.Seen(relative(entries));
             case Reply.Failed(String problem) -> new Range.Unknown(problem);
             case Reply.Decided _,
@@ -67,7 +67,7 @@ final class RaftStore implements KeyValueStore {
                     Reply.Members _,
                     Reply.Census _,
                     Reply.NotLeader _ ->
-                    new Range.Unknown("an answer to another question");
+                    new Range.Unknown("unexpected response type");
         };
     }
 
@@ -97,7 +97,7 @@ final class RaftStore implements KeyValueStore {
             return new WriteResult.Refused(SESSION_LOST);
         }
         return condition == null
-                ? new WriteResult.Refused("the key was never at this revision")
+                ? new WriteResult.Refused("invalid key revision")
                 : written(new Command.Put(paths.absolute(key), value, condition, owner), by);
     }
 
@@ -105,7 +105,7 @@ final class RaftStore implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         Condition condition = condition(when);
-        // A revision that this store never gave is met by an absent key only.
+        // Only a missing key satisfies a revision that this DCS cannot have issued.
         return written(
                 new Command.Remove(
                         paths.absolute(key), condition == null ? new Condition.At(-1) : condition),
@@ -136,7 +136,7 @@ final class RaftStore implements KeyValueStore {
 
     @Override
     public SessionResult openSession(Duration ttl, Deadline by) throws InterruptedException {
-        // Asked twice, one of the two sessions is never used and ends by itself.
+        // If the request is sent twice, one of the two sessions stays unused and expires.
         return session(new Command.OpenSession(bounded(ttl)), by);
     }
 
@@ -156,7 +156,8 @@ final class RaftStore implements KeyValueStore {
             case Reply.Decided(Outcome.SessionLost _) -> new SessionResult.Lost(SESSION_LOST);
             case Reply.Decided(Outcome.NotOwner(long id, long ttl)) ->
                     new SessionResult.NotOwner(
-                            session(id, ttl), "the key belongs to somebody else, or is gone");
+                            session(id, ttl),
+                            "the key is owned by another session or no longer exists");
             default -> new SessionResult.Unknown(problem(reply));
         };
     }
@@ -164,26 +165,24 @@ final class RaftStore implements KeyValueStore {
     private Reply propose(Command command, boolean repeatable, Deadline by)
             throws InterruptedException {
         byte[] bytes = CommandCodec.bytes(command);
-        if (bytes.length > LeaderDesk.COMMAND_MAX) {
+        if (bytes.length > RaftRequestHandler.COMMAND_MAX) {
             return new Reply.Decided(
                     new Outcome.Refused(
                             "the value has "
                                     + bytes.length
-                                    + " bytes, and at most "
-                                    + LeaderDesk.COMMAND_MAX
-                                    + " are possible"));
+                                    + " bytes, which exceeds the limit of "
+                                    + RaftRequestHandler.COMMAND_MAX
+                                    + " bytes"));
         }
-        return ask(new Ask.Propose(bytes, repeatable), by);
+        return ask(new RaftRequest.Propose(bytes, repeatable), by);
     }
 
-    private Reply ask(Ask ask, Deadline by) throws InterruptedException {
-        return closed ? new Reply.Failed("this store is closed") : client.ask(ask, by);
+    private Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
+        return closed ? new Reply.Failed("the DCS client is closed") : client.ask(ask, by);
     }
 
     private static String problem(Reply reply) {
-        return reply instanceof Reply.Failed(String problem)
-                ? problem
-                : "an answer to another question";
+        return reply instanceof Reply.Failed(String problem) ? problem : "unexpected response type";
     }
 
     private static Session session(long id, long ttlNanos) {
@@ -195,7 +194,7 @@ final class RaftStore implements KeyValueStore {
         return (least.compareTo(TTL_MAX) > 0 ? TTL_MAX : least).toNanos();
     }
 
-    /// The number in a token of ours; below zero for any other text.
+    /// Parses a session ID or revision. Returns a negative number for any other text.
     private static long number(String token) {
         return token.matches("[0-9]{1,18}") ? Long.parseLong(token) : -1;
     }
@@ -232,7 +231,7 @@ final class RaftStore implements KeyValueStore {
             group.close();
         } catch (Exception e) {
             System.getLogger(RaftStore.class.getName())
-                    .log(System.Logger.Level.WARNING, "the raft node did not stop cleanly", e);
+                    .log(System.Logger.Level.WARNING, "raft: the node did not stop cleanly", e);
         }
     }
 }

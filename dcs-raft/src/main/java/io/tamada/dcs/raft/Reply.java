@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes back on an [Ask].
+/// The response to a [RaftRequest].
 sealed interface Reply {
 
     record Decided(Outcome outcome) implements Reply {}
@@ -23,9 +23,10 @@ sealed interface Reply {
         }
     }
 
-    /// What changed.
+    /// The changed keys.
     ///
-    /// @param keys what changed up to the revision; empty when nothing did, or too much to tell
+    /// @param keys the keys changed up to the revision; empty if there were none, or too many to
+    ///   list
     record Changes(long revision, List<String> keys) implements Reply {
         public Changes {
             keys = List.copyOf(keys);
@@ -34,32 +35,32 @@ sealed interface Reply {
 
     /// The node is a member.
     ///
-    /// @param index how far the log was committed
+    /// @param index the commit index
     record Joined(long index) implements Reply {}
 
     /// The state of a node.
     ///
-    /// @param hasLog the node has taken part in the group
+    /// @param hasLog whether the node has participated in the group
     record Census(boolean hasLog) implements Reply {}
 
-    /// The members, as the leader who answers has them.
+    /// The voters according to the responding leader.
     record Members(List<StoreServers.Server> servers) implements Reply {
         public Members {
             servers = List.copyOf(servers);
         }
     }
 
-    /// Nothing was done: ask somebody else.
+    /// The request was not executed, and must be sent to another node.
     ///
-    /// @param leader who leads as far as this node knows
+    /// @param leader the leader known to the responding node
     record NotLeader(@Nullable Address leader) implements Reply {}
 
-    /// Nobody knows what came of it.
+    /// The outcome is unknown.
     record Failed(String problem) implements Reply {}
 
     static byte[] bytes(Reply reply) {
         return CommandCodec.written(out -> {
-            out.writeByte(Ask.VERSION);
+            out.writeByte(RaftRequest.VERSION);
             switch (reply) {
                 case Decided(Outcome outcome) -> {
                     out.writeByte(1);
@@ -118,9 +119,9 @@ sealed interface Reply {
 
     private static Reply reply(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
-        if (version != Ask.VERSION) {
+        if (version != RaftRequest.VERSION) {
             throw new IOException(
-                    "an answer of version " + version + ", which this program does not know");
+                    "unsupported response version " + version + "; upgrade this node");
         }
         int kind = in.readUnsignedByte();
         return switch (kind) {
@@ -132,7 +133,7 @@ sealed interface Reply {
             case 6 -> notLeader(Texts.read(in));
             case 7 -> new Failed(Texts.read(in));
             case 8 -> members(in);
-            default -> throw new IOException("an answer of kind " + kind);
+            default -> throw new IOException("unknown response type " + kind);
         };
     }
 

@@ -12,29 +12,29 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/// The machine's state in a file: a checksum and the state.
+/// A snapshot file: a checksum followed by the state of the state machine.
 final class SnapshotFile {
 
     static final String NAME = "state";
 
     private SnapshotFile() {}
 
-    /// Writes and syncs it.
-    static void write(Path folder, byte[] state) throws IOException {
-        try (FileOutputStream out = new FileOutputStream(folder.resolve(NAME).toFile())) {
+    /// Writes and syncs the file.
+    static void write(Path directory, byte[] state) throws IOException {
+        try (FileOutputStream out = new FileOutputStream(directory.resolve(NAME).toFile())) {
             out.write(ByteBuffer.allocate(Long.BYTES).putLong(crc(state)).array());
             out.write(state);
             out.getFD().sync();
         }
     }
 
-    static KvMachine read(Path folder) throws IOException {
-        return CommandCodec.read("the snapshot", state(folder), KvMachine::load);
+    static KvMachine read(Path directory) throws IOException {
+        return CommandCodec.read("the snapshot", state(directory), KvMachine::load);
     }
 
-    /// Reads the newest of the snapshots that the library keeps in a folder.
+    /// Verifies the newest snapshot in the library's snapshot directory.
     ///
-    /// @throws IOException when it is damaged
+    /// @throws IOException if it is damaged
     static void check(Path snapshots) throws IOException {
         if (Files.exists(snapshots)) {
             try (Stream<Path> found = Files.list(snapshots)) {
@@ -46,22 +46,22 @@ final class SnapshotFile {
         }
     }
 
-    /// The last entry that a snapshot's folder includes; -1 for one that isn't finished.
-    private static long index(Path folder) {
-        String name = String.valueOf(folder.getFileName());
+    /// Returns the last index included in a snapshot directory, or -1 for an incomplete snapshot.
+    private static long index(Path directory) {
+        String name = String.valueOf(directory.getFileName());
         return name.matches("snapshot_[0-9]{1,18}")
                 ? Long.parseLong(name.substring("snapshot_".length()))
                 : -1;
     }
 
-    private static byte[] state(Path folder) throws IOException {
-        byte[] file = Files.readAllBytes(folder.resolve(NAME));
+    private static byte[] state(Path directory) throws IOException {
+        byte[] file = Files.readAllBytes(directory.resolve(NAME));
         if (file.length < Long.BYTES) {
-            throw new IOException("the file is cut short");
+            throw new IOException("the snapshot file is truncated");
         }
         byte[] state = Arrays.copyOfRange(file, Long.BYTES, file.length);
         if (ByteBuffer.wrap(file).getLong() != crc(state)) {
-            throw new IOException("the file is damaged");
+            throw new IOException("the snapshot file is damaged (checksum mismatch)");
         }
         return state;
     }

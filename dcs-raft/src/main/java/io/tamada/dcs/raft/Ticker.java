@@ -9,10 +9,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the log's time move on when a session is due to end and nothing else is proposed.
+/// Advances the log's time when a session is due to expire and no other command is proposed.
 ///
-/// It wakes when the first session would end and proposes one command if nobody prolonged it: while
-/// all sessions are kept alive nothing is written for it.
+/// It wakes at the earliest session expiry, and proposes one command unless that session was
+/// renewed. It writes nothing while all sessions are kept alive.
 final class Ticker {
 
     /// A command that changes nothing but the log's time.
@@ -21,24 +21,24 @@ final class Ticker {
     private static final int PROPOSAL_MILLIS = 2_000;
 
     private final RaftMachine machine;
-    private final LeaderDesk desk;
+    private final RaftRequestHandler handler;
     private final ScheduledExecutorService timer;
     private @Nullable Future<?> next;
     private long nextExpiry = Long.MAX_VALUE;
     private boolean proposing;
     private boolean stopped;
 
-    Ticker(RaftMachine machine, LeaderDesk desk, ScheduledExecutorService timer) {
+    Ticker(RaftMachine machine, RaftRequestHandler handler, ScheduledExecutorService timer) {
         this.machine = machine;
-        this.desk = desk;
+        this.handler = handler;
         this.timer = timer;
     }
 
-    /// Sessions or the leader have changed.
+    /// Reschedules the timer after the sessions or the leader have changed.
     synchronized void reconsider() {
         LogClock.Leadership leadership = machine.clock().leadership();
         long expiry = leadership == null ? Long.MAX_VALUE : machine.nextExpiry();
-        // One that was prolonged is looked at again when it would have ended.
+        // A renewed session is checked again at its previous expiry time.
         if (leadership == null
                 || expiry == Long.MAX_VALUE
                 || proposing
@@ -77,7 +77,7 @@ final class Ticker {
 
     private void propose() {
         try {
-            Reply reply = desk.answer(new Ask.Propose(TICK, true), PROPOSAL_MILLIS);
+            Reply reply = handler.answer(new RaftRequest.Propose(TICK, true), PROPOSAL_MILLIS);
             if (!(reply instanceof Reply.Decided)) {
                 Thread.sleep(100);
             }

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/// `tamada-raft-voter CONFIG.yml`: a node of the group that runs no PostgreSQL, so that two members
-/// and it have a majority when one of them is lost.
+/// `tamada-raft-voter CONFIG.yml`: runs a voting Raft node without PostgreSQL. With two members and
+/// this voter, the group keeps its majority when any one of them fails.
 ///
-/// Reads the `raft` section of the file and nothing else. Ends with code 0 on SIGTERM or SIGINT,
-/// with 1 and one line on standard error when it cannot start.
+/// Reads only the `raft` section of the file. Exits with code 0 on SIGTERM or SIGINT. If it cannot
+/// start, it prints one line to standard error and exits with code 1.
 public final class VoterMain {
 
     private static final String USAGE = "usage: tamada-raft-voter CONFIG.yml";
@@ -27,8 +27,9 @@ public final class VoterMain {
                     + """
 
 
-                    Votes in the embedded store and runs no PostgreSQL: with it two members have a majority when
-                    one of them is lost. Reads the raft section of the file, and nothing else.
+                    Runs a voting node of the embedded Raft DCS without PostgreSQL. With two members and this
+                    voter, the cluster keeps its majority when one of them fails. Only the raft section of the
+                    configuration file is read.
 
                     Example:
                       tamada-raft-voter /etc/tamada/voter.yml\
@@ -48,24 +49,24 @@ public final class VoterMain {
                     "tamada-raft-voter " + (version == null ? "(built from source)" : version));
             return;
         }
-        LastingNode node = started(args, System.err);
+        RecoveringNode node = started(args, System.err);
         if (node == null) {
             System.exit(1);
             return;
         }
-        // A signal ends the JVM with its own code; an orderly stop is a success.
+        // After a signal the JVM would exit with its own code, but a clean shutdown is a success.
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> {
                             node.close();
                             Runtime.getRuntime().halt(0);
                         }));
-        System.out.println("raft voter " + node.self() + " runs");
+        System.out.println("raft voter " + node.self() + " is running");
         new CountDownLatch(1).await();
     }
 
-    /// The running node; null when it could not be started, and `errors` says why in one line.
-    static @Nullable LastingNode started(String[] args, PrintStream errors) {
+    /// Starts the node. On failure, prints one line to `errors` and returns null.
+    static @Nullable RecoveringNode started(String[] args, PrintStream errors) {
         try {
             if (args.length != 1) {
                 throw new IllegalArgumentException(USAGE);
@@ -74,9 +75,9 @@ public final class VoterMain {
             Address self = settings.self();
             if (self == null) {
                 throw new IllegalArgumentException(
-                        "raft.self_addr is missing: where the other members reach this voter");
+                        "raft.self_addr is missing; set it to the address at which the other members reach this voter");
             }
-            return LastingNode.open(settings, RaftProvider.network(settings), new SystemTime());
+            return RecoveringNode.open(settings, RaftProvider.network(settings), new SystemTime());
         } catch (IllegalArgumentException e) {
             errors.println(
                     "tamada-raft-voter: "
@@ -88,12 +89,12 @@ public final class VoterMain {
     private static ConfigDocument section(Path file) {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException(
-                    file + " is a folder; name the file that has the section 'raft'");
+                    file + " is a directory; specify the file that contains the 'raft' section");
         }
         if (Files.notExists(file)) {
-            throw new IllegalArgumentException("there is no file " + file);
+            throw new IllegalArgumentException("configuration file not found: " + file);
         }
-        // The members' reader, so that a password means the same here.
+        // Use the same reader as the members, so that the password is parsed identically.
         GivenSettings given =
                 new ConfigurationReader(file, Map.of(), DcsProviders.of(new RaftProvider()))
                         .given();

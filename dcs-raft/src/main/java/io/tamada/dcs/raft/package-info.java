@@ -1,7 +1,7 @@
-/// The store embedded in the agents themselves: no external service is needed.
+/// A DCS embedded in the agents, which needs no external service.
 ///
-/// [RaftProvider] opens it from the `raft` section, [VoterMain] runs a node that has a vote and
-/// nothing else.
+/// [RaftProvider] opens it from the `raft` section. [VoterMain] runs a voting node without
+/// PostgreSQL.
 @NullMarked
 package io.tamada.dcs.raft;
 

@@ -18,12 +18,12 @@ class ChangeWatchTest {
 
     /// Somewhere on the network. It answers when its wait is over, since nothing ever changes; what
     /// it says at the deadline comes too late.
-    private static final class Leader implements Asking {
+    private static final class Leader implements RaftRequestSender {
         private boolean there = true;
 
         @Override
-        public synchronized Reply ask(Ask ask, Deadline by) throws InterruptedException {
-            Ask.Await question = (Ask.Await) ask;
+        public synchronized Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
+            RaftRequest.Await question = (RaftRequest.Await) ask;
             boolean asked = there;
             int millis = question.revision() < 0 ? 0 : question.millis();
             Deadline over = asked ? by.within(Duration.ofMillis(millis)) : by;
@@ -44,7 +44,7 @@ class ChangeWatchTest {
     @Test
     void whoCanAskNobodyDoesNotTryWithoutPause() throws Exception {
         AtomicInteger asked = new AtomicInteger();
-        Asking closed =
+        RaftRequestSender closed =
                 (_, _) -> {
                     asked.incrementAndGet();
                     return new Reply.Failed("this node is closed");

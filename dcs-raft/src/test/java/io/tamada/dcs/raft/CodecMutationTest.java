@@ -26,9 +26,13 @@ class CodecMutationTest {
 
     @Test
     void aDamagedRequestIsRejectedWithAMessage() throws Exception {
-        for (Ask ask :
-                List.of(new Ask.Range("/service/"), new Ask.Await(7, 100), new Ask.Join(NODE))) {
-            Mutations.check(Ask.bytes(ask, 1_000), 300, IOException.class, Ask::read);
+        for (RaftRequest ask :
+                List.of(
+                        new RaftRequest.Range("/service/"),
+                        new RaftRequest.Await(7, 100),
+                        new RaftRequest.Join(NODE))) {
+            Mutations.check(
+                    RaftRequest.bytes(ask, 1_000), 300, IOException.class, RaftRequest::read);
         }
     }
 

@@ -30,10 +30,10 @@ class GroupClientTest {
                 new GroupClient(
                         caller, RaftGroup.freeAddresses(1), null, null, Duration.ofSeconds(1));
         caller.close();
-        assertThat(client.ask(new Ask.Members(), RaftGroup.in(60)))
+        assertThat(client.ask(new RaftRequest.Members(), RaftGroup.in(60)))
                 .isInstanceOf(Reply.Failed.class);
         Thread.currentThread().interrupt();
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> client.ask(new Ask.Members(), RaftGroup.in(60)));
+                .isThrownBy(() -> client.ask(new RaftRequest.Members(), RaftGroup.in(60)));
     }
 }

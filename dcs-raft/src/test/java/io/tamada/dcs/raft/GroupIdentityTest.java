@@ -112,7 +112,7 @@ class GroupIdentityTest {
             awaitId(group, 0, 1);
             group.start(2, group.settings(2, "secret", three));
 
-            assertThat(group.node(2).succession().successor()).isEmpty();
+            assertThat(group.node(2).replacement().successor()).isEmpty();
 
             group.start(3);
             group.start(4);
@@ -133,7 +133,7 @@ class GroupIdentityTest {
             awaitId(group, 0, 1);
             group.start(2);
 
-            assertThat(group.node(2).succession().successor()).isEmpty();
+            assertThat(group.node(2).replacement().successor()).isEmpty();
         }
     }
 
@@ -148,7 +148,10 @@ class GroupIdentityTest {
             assertThat(
                             group.node(0)
                                     .client()
-                                    .ask(new Ask.Propose(CommandCodec.bytes(remove), true), in(60)))
+                                    .ask(
+                                            new RaftRequest.Propose(
+                                                    CommandCodec.bytes(remove), true),
+                                            in(60)))
                     .isInstanceOf(Reply.Decided.class);
             for (int member = 0; member < 3; member++) {
                 Files.delete(data(group, member).resolve("group-id"));

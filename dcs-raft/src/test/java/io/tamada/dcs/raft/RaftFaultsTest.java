@@ -201,7 +201,7 @@ class RaftFaultsTest {
             assertThatThrownBy(() -> group.start(0))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("damaged")
-                    .hasMessageContaining("move the folder away");
+                    .hasMessageContaining("move the directory away");
         }
     }
 
@@ -262,7 +262,7 @@ class RaftFaultsTest {
             group.start(1);
             write(group.store(0), "a");
             RaftSettings settings = group.settings(2);
-            DataFolder.open(settings.dataDir(), group.address(2)).close();
+            RaftDirectory.open(settings.dataDir(), group.address(2)).close();
             Path nowhere = folder().resolve("missing").resolve("file");
             Files.createSymbolicLink(folder(settings).resolve("joining"), nowhere);
             CountDownLatch broken = new CountDownLatch(1);

@@ -192,7 +192,7 @@ final class RaftGroup implements AutoCloseable {
                 "a leader",
                 () -> {
                     for (Map.Entry<Integer, Running> each : running.entrySet()) {
-                        Address leader = each.getValue().node().desk().leader();
+                        Address leader = each.getValue().node().handler().leader();
                         if (leader != null && leader.equals(addresses.get(each.getKey()))) {
                             found[0] = each.getKey();
                             return true;

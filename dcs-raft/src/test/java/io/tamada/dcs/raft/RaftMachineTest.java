@@ -18,7 +18,10 @@ class RaftMachineTest {
     @Test
     void aSnapshotIsWrittenOnAThreadOfItsOwn() throws Exception {
         RaftMachine machine =
-                new RaftMachine(LeaderDeskTest.SELF, RaftGroup.TIME, new LeaderDeskTest.Deaf());
+                new RaftMachine(
+                        RaftRequestHandlerTest.SELF,
+                        RaftGroup.TIME,
+                        new RaftRequestHandlerTest.Deaf());
         RaftOptions options = new RaftOptions();
         String path = folder.toString();
         LocalSnapshotStorage storage = new LocalSnapshotStorage(path, path, options);

@@ -84,18 +84,18 @@ class RaftSettingsTest {
         Path base = Objects.requireNonNull(folder);
         Address self = new Address("127.0.0.1", 7);
         Path file = Files.writeString(base.resolve("file"), "");
-        assertThatThrownBy(() -> DataFolder.open(file, self))
+        assertThatThrownBy(() -> RaftDirectory.open(file, self))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("raft.data_dir");
         Files.createDirectories(base.resolve("raft-127.0.0.1_7"));
         Files.writeString(base.resolve("raft-127.0.0.1_7").resolve("PG_VERSION"), "15");
-        assertThatThrownBy(() -> DataFolder.open(base, self)).hasMessageContaining("PG_VERSION");
+        assertThatThrownBy(() -> RaftDirectory.open(base, self)).hasMessageContaining("PG_VERSION");
         Files.delete(base.resolve("raft-127.0.0.1_7").resolve("PG_VERSION"));
-        try (DataFolder first = DataFolder.open(base, self)) {
+        try (RaftDirectory first = RaftDirectory.open(base, self)) {
             assertThat(first.isFresh()).isTrue();
-            assertThatThrownBy(() -> DataFolder.open(base, self)).hasMessageContaining("in use");
+            assertThatThrownBy(() -> RaftDirectory.open(base, self)).hasMessageContaining("in use");
         }
-        DataFolder.open(base, self).close();
+        RaftDirectory.open(base, self).close();
     }
 
     @Test
@@ -103,9 +103,11 @@ class RaftSettingsTest {
         Path base = Objects.requireNonNull(folder);
         assertThat(voterSays()).contains("usage");
         assertThat(voterSays(base.resolve("missing.yml").toString()))
-                .contains("there is no file", "missing.yml")
+                .contains("configuration file not found", "missing.yml")
                 .doesNotContain("Exception");
-        assertThat(voterSays(base.toString())).contains("is a folder").doesNotContain("Exception");
+        assertThat(voterSays(base.toString()))
+                .contains("is a directory")
+                .doesNotContain("Exception");
         assertThat(voterSays(written("a: [1")).strip()).contains("a.yml:").doesNotContain("\n");
         assertThat(voterSays(written("scope: x"))).contains("raft");
         assertThat(voterSays(written("raft: {partner_addrs: ['127.0.0.1:1']}")))

@@ -98,7 +98,7 @@ class RaftTlsTest {
                 settings, RaftProvider.network(settings), RaftGroup.PATHS, RaftGroup.TIME);
     }
 
-    private LastingNode voter(int member) throws IOException {
+    private RecoveringNode voter(int member) throws IOException {
         Path config = folder().resolve("voter.yml");
         Files.writeString(
                 config,
@@ -136,7 +136,7 @@ class RaftTlsTest {
         Path known = signed(ours(), "client");
         try (RaftStore first = member(0);
                 RaftStore second = member(1);
-                LastingNode _ = voter(2);
+                RecoveringNode _ = voter(2);
                 RaftStore friend = client(tls(file("ca"), known))) {
             write(first, "a");
             assertThat(keys(second)).containsExactly("a");
@@ -166,7 +166,7 @@ class RaftTlsTest {
         Path renewed = signed(next, "client");
         try (RaftStore first = member(0);
                 RaftStore second = member(1);
-                LastingNode _ = voter(2)) {
+                RecoveringNode _ = voter(2)) {
             write(first, "a");
             // The new authority is known to all before anybody shows what it signed.
             replace(file("ca"), ours().ca(), next.ca());

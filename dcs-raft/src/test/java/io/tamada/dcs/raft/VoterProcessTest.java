@@ -104,7 +104,7 @@ class VoterProcessTest {
         for (int i = 0; i < 3; i++) {
             // One that is still starting would not end in order.
             Path log = base().resolve("voter" + i + ".log");
-            Eventually.await("the voter runs", () -> Files.readString(log).contains(" runs"));
+            Eventually.await("the voter runs", () -> Files.readString(log).contains(" is running"));
             process(i).destroy();
             assertThat(process(i).waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process(i).exitValue()).isZero();

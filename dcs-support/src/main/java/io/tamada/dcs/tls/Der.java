@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// One ASN.1 element in DER: as much of it as private keys need.
+/// One ASN.1 element in DER encoding. Supports only what private keys need.
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Der(int tag, byte[] content) {
 
@@ -95,6 +95,6 @@ record Der(int tag, byte[] content) {
     }
 
     private static InvalidKeySpecException malformed() {
-        return new InvalidKeySpecException("it is not valid DER");
+        return new InvalidKeySpecException("invalid DER encoding");
     }
 }

@@ -25,7 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// The JDK knows PBES2 only with AES-128 and AES-256, but `openssl req` has long used Triple DES.
 final class KeyDecryption {
 
-    /// Bounds the time that a damaged file can cost.
+    /// Limits the CPU time that a corrupt file can consume.
     private static final BigInteger MAX_ITERATIONS = BigInteger.valueOf(5_000_000);
 
     private static final String PBES2 = "2a864886f70d01050d";
@@ -60,7 +60,7 @@ final class KeyDecryption {
                     .findFirst()
                     .orElseThrow(() ->
                             new InvalidKeySpecException(
-                                    "its cipher is none of "
+                                    "unsupported cipher; expected one of "
                                             + SCHEMES.stream().map(Scheme::name).toList()));
         }
 
@@ -74,7 +74,7 @@ final class KeyDecryption {
             try {
                 return cipher.doFinal(data);
             } catch (BadPaddingException e) {
-                throw new InvalidKeySpecException("the password is wrong", e);
+                throw new InvalidKeySpecException("wrong password", e);
             }
         }
     }
@@ -106,7 +106,7 @@ final class KeyDecryption {
                 DIGESTS.get(last.tag() == Der.SEQUENCE ? last.child(0, Der.OID).hex() : HMAC_SHA1);
         if (digest == null || !function.child(0, Der.OID).hex().equals(PBKDF2)) {
             throw new InvalidKeySpecException(
-                    "its key derivation is not PBKDF2 with SHA-1 or SHA-2");
+                    "unsupported key derivation; expected PBKDF2 with SHA-1 or SHA-2");
         }
         return SecretKeyFactory.getInstance("PBKDF2WithHmac" + digest)
                 .generateSecret(
@@ -119,7 +119,7 @@ final class KeyDecryption {
         BigInteger count = parameters.child(1, Der.INTEGER).unsigned();
         if (count.compareTo(MAX_ITERATIONS) > 0) {
             throw new InvalidKeySpecException(
-                    "its encryption asks for more than " + MAX_ITERATIONS + " iterations");
+                    "key derivation requires more than " + MAX_ITERATIONS + " iterations");
         }
         return count.intValue();
     }
@@ -130,7 +130,7 @@ final class KeyDecryption {
         try {
             info = new EncryptedPrivateKeyInfo(encoded);
         } catch (IOException e) {
-            throw new InvalidKeySpecException("its encryption is not known: " + e.getMessage(), e);
+            throw new InvalidKeySpecException("unsupported encryption: " + e.getMessage(), e);
         }
         Cipher cipher = Cipher.getInstance(info.getAlgName());
         cipher.init(

@@ -7,7 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at who signed a server's certificate, or at nothing, and never at the name in it.
+/// A trust manager that never verifies the host name. It verifies the certificate chain only if it
+/// is given a delegate.
 final class LenientTrust extends X509ExtendedTrustManager {
 
     private final @Nullable X509ExtendedTrustManager chain;
@@ -39,7 +40,7 @@ final class LenientTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] certificates, String type)
             throws CertificateException {
-        throw new CertificateException("for clients only");
+        throw new CertificateException("this trust manager cannot verify client certificates");
     }
 
     @Override

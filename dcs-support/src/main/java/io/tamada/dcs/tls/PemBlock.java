@@ -12,10 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a PEM file has between a `BEGIN` line and its `END` line.
+/// The content of a PEM file between a `BEGIN` line and its `END` line.
 final class PemBlock {
 
-    /// A system's whole bundle of authorities is about 250 kB.
+    /// A complete system CA bundle is about 250 kB.
     private static final int MAX_FILE_MEGABYTES = 4;
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,64})-----");

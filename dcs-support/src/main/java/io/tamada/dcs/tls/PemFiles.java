@@ -18,7 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates and private keys in PEM files, as OpenSSL writes them.
+/// Reads certificates and private keys from PEM files in OpenSSL's formats.
 public final class PemFiles {
 
     /// `SEQUENCE { rsaEncryption, NULL }`
@@ -34,9 +34,10 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /// All certificates of a file, in its order.
+    /// Returns all certificates of a file, in file order.
     ///
-    /// @throws IOException when there is none or one can't be read: the file, and why
+    /// @throws IOException if there is none or one is invalid; the message gives the file and the
+    ///   reason
     public static List<Certificate> certificates(Path file) throws IOException {
         List<Certificate> result = new ArrayList<>();
         try {
@@ -47,30 +48,29 @@ public final class PemFiles {
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    file + ": a certificate in it can't be read: " + e.getMessage(), e);
+            throw new IOException(file + ": cannot read a certificate: " + e.getMessage(), e);
         }
         if (result.isEmpty()) {
-            throw new IOException(file + ": holds no certificate in PEM form");
+            throw new IOException(file + ": contains no PEM certificate");
         }
         return result;
     }
 
-    /// The first private key of a file.
+    /// Returns the first private key of a file.
     ///
-    /// @param password null for a key that isn't encrypted
-    /// @throws IOException when there is none or it can't be read: the file, and why
+    /// @param password null for an unencrypted key
+    /// @throws IOException if there is none or it is invalid; the message gives the file and the
+    ///   reason
     public static PrivateKey privateKey(Path file, @Nullable String password) throws IOException {
         PemBlock block =
                 PemBlock.readAll(file).stream()
                         .filter(found -> found.label().endsWith("PRIVATE KEY"))
                         .findFirst()
-                        .orElseThrow(
-                                () -> new IOException(file + ": holds no private key in PEM form"));
+                        .orElseThrow(() -> new IOException(file + ": contains no PEM private key"));
         try {
             return key(new PKCS8EncodedKeySpec(pkcs8(block, password)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + ": the private key can't be read: " + e.getMessage(), e);
+            throw new IOException(file + ": cannot read the private key: " + e.getMessage(), e);
         }
     }
 
@@ -97,7 +97,7 @@ public final class PemFiles {
         return password;
     }
 
-    /// Whether a private key is the one that a certificate was made with.
+    /// Whether a private key matches a certificate.
     public static boolean belongTogether(PrivateKey secret, Certificate certificate) {
         PublicKey open = certificate.getPublicKey();
         if (secret instanceof RSAKey mine && open instanceof RSAKey theirs) {
@@ -126,10 +126,10 @@ public final class PemFiles {
             try {
                 return KeyFactory.getInstance(kind).generatePrivate(spec);
             } catch (InvalidKeySpecException e) {
-                // Another kind of key, perhaps.
+                // Try the next key type.
             }
         }
-        throw new InvalidKeySpecException("it is none of " + KINDS);
+        throw new InvalidKeySpecException("unsupported key type; expected one of " + KINDS);
     }
 
     /// The algorithm of an EC key, from the curve's name in its optional part `[0]`.
@@ -142,7 +142,7 @@ public final class PemFiles {
         throw new InvalidKeySpecException("the key does not name its curve");
     }
 
-    /// PKCS #8 around a key of an older form.
+    /// Wraps a key in a legacy format in PKCS #8.
     private static byte[] wrapped(byte[] algorithm, byte[] key) {
         byte[] version = Der.encode(Der.INTEGER, new byte[] {0});
         return Der.encode(Der.SEQUENCE, version, algorithm, Der.encode(Der.OCTET_STRING, key));

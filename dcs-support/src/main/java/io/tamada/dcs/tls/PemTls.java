@@ -11,13 +11,13 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What a store's TLS connections need, from the PEM files that its section names.
+/// The TLS configuration of a DCS client, from the PEM files named in its configuration section.
 ///
-/// @param section for messages
-/// @param ca whom to trust; null for what the Java runtime trusts
-/// @param certificate null for none
-/// @param key null for none; not encrypted
-/// @param verifies false to trust everybody
+/// @param section the section name, for messages
+/// @param ca the CA certificates; null to use the Java runtime's trust store
+/// @param certificate the client certificate; null for none
+/// @param key the unencrypted private key; null for none
+/// @param verifies false to skip verification of the server certificate
 public record PemTls(
         String section,
         @Nullable Path ca,
@@ -25,24 +25,24 @@ public record PemTls(
         @Nullable Path key,
         boolean verifies) {
 
-    /// Reads the files as they are now.
+    /// Creates a context from the current content of the files.
     ///
-    /// @throws IllegalArgumentException when one isn't what it should be
+    /// @throws IllegalArgumentException if a file is unusable
     public SSLContext context() {
         return checked(this::load);
     }
 
-    /// As [#context], and files that are renewed later apply to the connections made after that.
+    /// Like [#context], but new connections use renewed files automatically.
     ///
-    /// @throws IllegalArgumentException when a file is unusable now
+    /// @throws IllegalArgumentException if a file is unusable now
     public SSLContext renewingContext() {
         return checked(() -> TlsManagers.renewing(new RenewingFiles<>(files(), this::load)));
     }
 
-    /// As [#renewingContext], and its sockets check the server's host name as the JDK's HTTP client
-    /// does, unless everybody is trusted.
+    /// Like [#renewingContext], but its sockets also verify the server's host name as the JDK HTTP
+    /// client does, unless verification is disabled.
     ///
-    /// @throws IllegalArgumentException when a file is unusable now
+    /// @throws IllegalArgumentException if a file is unusable now
     public SSLContext httpsContext() {
         return checked(
                 () -> new RenewingContext(new RenewingFiles<>(files(), this::load), "HTTPS"));
@@ -61,24 +61,24 @@ public record PemTls(
         try {
             return loader.load();
         } catch (FileSystemException e) {
-            throw new IllegalArgumentException(section + ": can't read " + e, e);
+            throw new IllegalArgumentException(section + ": cannot read " + e, e);
         } catch (IOException e) {
             throw new IllegalArgumentException(section + ": " + e.getMessage(), e);
         }
     }
 
-    /// Shows the certificate; null without one.
+    /// Returns the key manager that presents the certificate, or null without a certificate.
     ///
-    /// @throws IOException when a file can't be used: which one, and why
+    /// @throws IOException if a file is unusable; the message gives the file and the reason
     public @Nullable X509ExtendedKeyManager keyManager() throws IOException {
         return certificate == null || key == null
                 ? null
                 : TlsManagers.keyManager(certificate, key, null);
     }
 
-    /// Looks at the server's certificate.
+    /// Returns the trust manager that verifies the server certificate.
     ///
-    /// @throws IOException when a file can't be used: which one, and why
+    /// @throws IOException if a file is unusable; the message gives the file and the reason
     public X509ExtendedTrustManager trustManager() throws IOException {
         return verifies ? TlsManagers.trustManager(ca) : TlsManagers.lenient(null);
     }

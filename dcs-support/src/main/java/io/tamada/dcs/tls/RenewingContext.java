@@ -13,10 +13,10 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Passes every call on to the context of the latest files.
+/// Delegates every call to the context built from the latest files.
 ///
-/// The whole context is replaced, not only its key and trust managers: a session that is resumed
-/// from the old cache would skip both, and keep the old certificate and authorities in force.
+/// The whole context is replaced, not only its key and trust managers. A session resumed from the
+/// old cache would bypass both, and keep the old certificate and CAs in effect.
 final class RenewingContext extends SSLContext {
 
     /// @param identification the endpoint identification algorithm of its sockets; null for none
@@ -40,7 +40,8 @@ final class RenewingContext extends SSLContext {
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
                 throws KeyManagementException {
-            throw new KeyManagementException("this context is initialized from its files");
+            throw new KeyManagementException(
+                    "this context is initialized from PEM files and cannot be reinitialized");
         }
 
         @Override

@@ -36,7 +36,9 @@ public final class RenewingFiles<T> {
     /// @param <T> what the files are loaded into
     @FunctionalInterface
     public interface Loader<T> {
-        /// @throws IOException when a file is unusable: which one, and why
+        /// Loads the value.
+        ///
+        /// @throws IOException if a file is unusable; the message gives the file and the reason
         T load() throws IOException;
     }
 
@@ -99,11 +101,11 @@ public final class RenewingFiles<T> {
     private void warn(String problem) {
         if (!problem.equals(loggedProblem)) {
             loggedProblem = problem;
-            LOG.log(Level.WARNING, problem + "; the previous TLS files stay in use");
+            LOG.log(Level.WARNING, problem + "; continuing to use the previous TLS files");
         }
     }
 
-    /// Modification times do not do: `cp -p` and reproducible images keep them.
+    /// Modification times are not reliable: `cp -p` and reproducible images preserve them.
     private static byte[] digest(List<Path> files) throws IOException {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -112,7 +114,7 @@ public final class RenewingFiles<T> {
             }
             return digest.digest();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this Java runtime", e);
         }
     }
 }

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Makes each socket from the latest files, for clients that ask a context for its factory once.
+/// Creates each socket from the latest files, for clients that get the socket factory only once.
 final class RenewingSockets extends SSLSocketFactory {
 
     private final RenewingFiles<SSLContext> contexts;

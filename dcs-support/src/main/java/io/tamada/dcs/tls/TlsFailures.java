@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a TLS failure from an unreachable server, in the same words for every backend.
+/// Distinguishes TLS failures from unreachable servers, with the same messages for every backend.
 public final class TlsFailures {
 
     private static final String PREFIX = "TLS failure: ";
@@ -17,7 +17,7 @@ public final class TlsFailures {
 
     private TlsFailures() {}
 
-    /// What went wrong, if the failure or one of its causes is one of TLS.
+    /// Describes the failure if it or one of its causes is a TLS failure.
     public static Optional<String> describe(@Nullable Throwable failure) {
         List<Throwable> causes =
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
@@ -29,9 +29,9 @@ public final class TlsFailures {
                 .map(tls -> PREFIX + reason(tls, causes.getLast()));
     }
 
-    /// Of the problems of two attempts, the one to report: the later one, unless only the earlier
-    /// one is a TLS failure. The last attempt of a call often just runs out of time, and a server's
-    /// alert can be lost when it resets the connection.
+    /// Chooses which of two attempts' problems to report: the later one, unless only the earlier
+    /// one is a TLS failure. The last attempt of a call often just times out, and a server's alert
+    /// can be lost when it resets the connection.
     public static String prevailing(String earlier, String later) {
         return earlier.contains(PREFIX) && !later.contains(PREFIX) ? earlier : later;
     }

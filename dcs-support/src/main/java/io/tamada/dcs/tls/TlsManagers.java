@@ -15,26 +15,26 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What the JDK's TLS needs, from PEM files as they are now.
+/// Builds JDK key managers, trust managers and contexts from the current content of PEM files.
 public final class TlsManagers {
 
     private static final char[] NO_PASSWORD = {};
 
     private TlsManagers() {}
 
-    /// Shows a certificate.
+    /// Creates a key manager that presents a certificate.
     ///
-    /// @param certfile the certificate, and those between it and the authority
-    /// @param keyfile its key; may be the same file
-    /// @param password null for a key that isn't encrypted
-    /// @throws IOException when a file can't be used: which one, and why
+    /// @param certfile the certificate, followed by any intermediate certificates
+    /// @param keyfile the private key; may be the same file
+    /// @param password null for an unencrypted key
+    /// @throws IOException if a file is unusable; the message gives the file and the reason
     public static X509ExtendedKeyManager keyManager(
             Path certfile, Path keyfile, @Nullable String password) throws IOException {
         PrivateKey key = PemFiles.privateKey(keyfile, password);
         Certificate[] chain = PemFiles.certificates(certfile).toArray(Certificate[]::new);
         if (!PemFiles.belongTogether(key, chain[0])) {
             throw new IOException(
-                    keyfile + ": holds another key than the one of the certificate in " + certfile);
+                    keyfile + ": the private key does not match the certificate in " + certfile);
         }
         try {
             KeyStore store = emptyStore();
@@ -46,34 +46,35 @@ public final class TlsManagers {
                     return extended;
                 }
             }
-            throw new IOException(certfile + ": no key manager for it");
+            throw new IOException(certfile + ": no X.509 key manager is available");
         } catch (GeneralSecurityException e) {
             throw new IOException(
-                    certfile + ": certificate and key can't be used: " + e.getMessage(), e);
+                    certfile + ": cannot use the certificate and key: " + e.getMessage(), e);
         }
     }
 
-    /// Trusts who was signed by one of these authorities and bears the name that was called.
+    /// Creates a trust manager that verifies the peer's certificate against these CAs, and its host
+    /// name.
     ///
-    /// @param cafile null for the authorities that the Java runtime trusts
-    /// @throws IOException when the file can't be used, and why
+    /// @param cafile null to use the Java runtime's trust store
+    /// @throws IOException if the file is unusable
     public static X509ExtendedTrustManager trustManager(@Nullable Path cafile) throws IOException {
-        String place = cafile == null ? "the Java runtime's authorities" : cafile.toString();
+        String place = cafile == null ? "the Java runtime's trust store" : cafile.toString();
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(cafile == null ? null : authorities(cafile));
+            factory.init(cafile == null ? null : trustStore(cafile));
             for (TrustManager manager : factory.getTrustManagers()) {
                 if (manager instanceof X509ExtendedTrustManager extended) {
                     return extended;
                 }
             }
-            throw new IOException(place + ": no trust manager for them");
+            throw new IOException(place + ": no X.509 trust manager is available");
         } catch (GeneralSecurityException e) {
-            throw new IOException(place + ": can't be used: " + e.getMessage(), e);
+            throw new IOException(place + ": cannot be used: " + e.getMessage(), e);
         }
     }
 
-    private static KeyStore authorities(Path cafile) throws IOException, GeneralSecurityException {
+    private static KeyStore trustStore(Path cafile) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
         for (Certificate certificate : PemFiles.certificates(cafile)) {
             store.setCertificateEntry("ca" + store.size(), certificate);
@@ -87,18 +88,18 @@ public final class TlsManagers {
         return store;
     }
 
-    /// Trusts a server whatever name its certificate bears.
+    /// Creates a trust manager that does not verify the server's host name.
     ///
-    /// @param chain looks at who signed it; null to trust everybody
+    /// @param chain verifies the certificate chain; null to accept any certificate
     public static X509ExtendedTrustManager lenient(@Nullable X509ExtendedTrustManager chain) {
         return new LenientTrust(chain);
     }
 
-    /// A context with these managers.
+    /// Creates a context with these managers.
     ///
     /// @param keys null to present no certificate
-    /// @param trust null for the authorities that the Java runtime trusts
-    /// @throws IOException when the runtime has no TLS
+    /// @param trust null to use the Java runtime's trust store
+    /// @throws IOException if the runtime does not support TLS
     public static SSLContext context(@Nullable KeyManager keys, @Nullable TrustManager trust)
             throws IOException {
         try {
@@ -113,8 +114,8 @@ public final class TlsManagers {
         }
     }
 
-    /// A context that makes each engine and socket from the latest usable files. A server socket
-    /// keeps the files that it was made from.
+    /// Returns a context that creates each engine and socket from the latest usable files. A server
+    /// socket keeps the files with which it was created.
     public static SSLContext renewing(RenewingFiles<SSLContext> contexts) {
         return new RenewingContext(contexts, null);
     }

@@ -1,4 +1,4 @@
-/// TLS from PEM files, for whoever connects or is connected to.
+/// TLS configuration from PEM files, for clients and servers.
 @NullMarked
 package io.tamada.dcs.tls;
 

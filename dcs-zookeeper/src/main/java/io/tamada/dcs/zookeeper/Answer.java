@@ -9,17 +9,17 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// What came of a request.
+/// The result of a ZooKeeper request.
 ///
-/// @param code the server's answer, or why there is none
-/// @param results of the single operations, where the server got so far
-/// @param sent false when it is certain that no server has seen the request
+/// @param code the server's result code, or the reason why there is no response
+/// @param results the results of the individual operations, if the server executed them
+/// @param sent false if it is certain that no server received the request
 /// @param disconnection why there was no connection, or why it ended
 record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String disconnection) {
 
-    static final String NO_SERVER = "no ZooKeeper server answers";
+    static final String NO_SERVER = "no ZooKeeper server is reachable";
 
-    /// Refusals that say more than that a node is missing.
+    /// Errors that take precedence over a missing node.
     private static final Set<Code> IN_ITSELF =
             EnumSet.of(Code.NOAUTH, Code.SESSIONCLOSEDREQUIRESASLAUTH);
 
@@ -27,8 +27,9 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         this(code, results, sent, sent ? "the connection was lost" : NO_SERVER);
     }
 
-    /// The library calls a session expired also when its connection was closed here while the
-    /// request was on its way. So that tells nothing of the session: who connects again is told.
+    /// The library also reports an expired session if the connection was closed locally during the
+    /// request. That code is therefore treated as a lost connection; the next connection attempt
+    /// shows the session's real state.
     static Answer of(int code, @Nullable List<OpResult> results) {
         return switch (Code.get(code)) {
             case null -> new Answer(Code.SYSTEMERROR, results, true);
@@ -37,22 +38,22 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         };
     }
 
-    /// Nobody answered in time.
+    /// The request timed out.
     static Answer late() {
         return new Answer(Code.OPERATIONTIMEOUT, null, true);
     }
 
-    /// There was no connection to send it over.
+    /// The request was not sent because there was no connection.
     static Answer unsent() {
         return new Answer(Code.CONNECTIONLOSS, null, false);
     }
 
-    /// The same, for a known reason.
+    /// The request was not sent, for the given reason.
     static Answer unsent(String reason) {
         return new Answer(Code.CONNECTIONLOSS, null, false, reason);
     }
 
-    /// The same for a connection whose session owns nothing.
+    /// Converts this result for a connection whose session owns no keys.
     Answer withoutSession() {
         return code == Code.SESSIONMOVED ? new Answer(Code.CONNECTIONLOSS, null, sent) : this;
     }
@@ -61,7 +62,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         return code == Code.OK;
     }
 
-    /// True when nobody knows whether it took effect.
+    /// True if it is unknown whether the request was applied.
     boolean isUnknown() {
         return sent
                 && switch (code) {
@@ -78,15 +79,15 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
     String problem() {
         return switch (cause()) {
             case CONNECTIONLOSS -> disconnection;
-            case OPERATIONTIMEOUT -> "no answer in time";
+            case OPERATIONTIMEOUT -> "request timed out";
             case NOAUTH ->
-                    "not authorised: zookeeper.auth_data doesn't satisfy the key's access list";
-            default -> "ZooKeeper answered " + cause();
+                    "permission denied: zookeeper.auth_data does not satisfy the ACL of the key";
+            default -> "ZooKeeper returned " + cause();
         };
     }
 
-    /// What went wrong: the code speaks of the first operation that failed, and in a read that may
-    /// be a node that is missing, which is an answer like any other.
+    /// Returns the actual error. The overall code is that of the first failed operation, which in a
+    /// read may only be a missing node.
     private Code cause() {
         if ((code != Code.OK && code != Code.NONODE) || results == null) {
             return code;

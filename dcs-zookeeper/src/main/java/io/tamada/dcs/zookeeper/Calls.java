@@ -10,12 +10,12 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 
-/// Requests over a connection, each waited for no longer than its deadline.
+/// Sends requests over a connection, and waits for each until its deadline.
 final class Calls {
 
     private Calls() {}
 
-    /// All of the operations or none; reads are seen as of one moment.
+    /// Executes the operations atomically. Reads see one consistent state.
     static Answer multi(ZooKeeper connection, List<Op> operations, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
@@ -29,7 +29,7 @@ final class Calls {
         return awaited(answer, by);
     }
 
-    /// Reads what was written before the call, whichever server took the write.
+    /// Reads a state that includes all earlier writes, whichever server accepted them.
     static Answer read(ZooKeeper connection, String base, List<Op> reads, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
@@ -51,7 +51,8 @@ final class Calls {
         } catch (TimeoutException _) {
             return Answer.late();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("an answer never fails", e);
+            throw new IllegalStateException(
+                    "unexpected failure while waiting for a ZooKeeper response", e);
         }
     }
 }

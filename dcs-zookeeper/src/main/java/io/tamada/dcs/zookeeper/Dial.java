@@ -1,11 +1,11 @@
 package io.tamada.dcs.zookeeper;
 
-/// What came of connecting to a session.
+/// The result of connecting to a session.
 sealed interface Dial {
 
-    record Connected(Line line) implements Dial {}
+    record Connected(SessionConnection connection) implements Dial {}
 
-    /// A server answered: the session is gone.
+    /// A server reported that the session has expired.
     record Expired() implements Dial {}
 
     record Failed(String problem) implements Dial {}

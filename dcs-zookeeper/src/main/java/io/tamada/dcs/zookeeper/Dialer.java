@@ -17,10 +17,10 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
-/// Makes connections, of which each has the settings' credentials.
+/// Opens ZooKeeper connections with the configured credentials.
 final class Dialer {
 
-    /// No server is waited for longer than this while others are left to try.
+    /// The maximum wait for one server while others remain to be tried.
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
     private static final Duration ATTEMPT_MIN = Duration.ofMillis(200);
@@ -46,7 +46,7 @@ final class Dialer {
         return failure == null ? problem : failure;
     }
 
-    /// A handle that keeps itself connected, with a session of no importance.
+    /// Opens a handle that reconnects automatically. Its session owns no keys.
     Handle permanent(String hosts, int timeoutMillis, Watcher watcher) throws IOException {
         Handle handle = new Handle(hosts, timeoutMillis, watcher, config);
         authorise(handle);
@@ -59,7 +59,7 @@ final class Dialer {
         }
     }
 
-    /// Connects a session to whichever server answers, the last good one first.
+    /// Connects a session to any server that responds, starting with the last one that worked.
     ///
     /// @param session 0 for a new one
     Dial dial(long session, byte[] password, int timeoutMillis, Deadline by)
@@ -135,15 +135,19 @@ final class Dialer {
             KeeperState state = first.get(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
             connected = state == KeeperState.SyncConnected;
             return switch (state) {
-                case SyncConnected -> new Dial.Connected(new Line(handle, by.source()));
+                case SyncConnected ->
+                        new Dial.Connected(new SessionConnection(handle, by.source()));
                 case Expired -> new Dial.Expired();
-                case AuthFailed -> new Dial.Failed(server + " refused zookeeper.auth_data");
-                default -> new Dial.Failed(server + " can't be connected to");
+                case AuthFailed ->
+                        new Dial.Failed(
+                                server + " rejected the credentials in zookeeper.auth_data");
+                default -> new Dial.Failed(server + ": connection failed");
             };
         } catch (TimeoutException _) {
-            return new Dial.Failed(server + " doesn't answer");
+            return new Dial.Failed(server + ": connection timed out");
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a state never fails", e);
+            throw new IllegalStateException(
+                    "unexpected failure while waiting for a ZooKeeper connection", e);
         } finally {
             if (!connected) {
                 handle.close();

@@ -20,18 +20,18 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.ensemble.EnsembleProvider;
 import org.jspecify.annotations.Nullable;
 
-/// Which servers the ensemble has, asked of Exhibitor again and again while the store is open.
+/// Polls Exhibitor for the servers of the ensemble while the DCS client is open.
 ///
-/// What was last heard counts for as long as nobody answers.
+/// The last list stays in use while Exhibitor is unreachable.
 final class Exhibitor implements EnsembleProvider {
 
     private static final System.Logger LOG = System.getLogger(Exhibitor.class.getName());
     private static final Duration ANSWER_MAX = Duration.ofMillis(3100);
 
-    /// Until the first answer.
-    private static final Duration IMPATIENT = Duration.ofSeconds(5);
+    /// The poll interval until the first response.
+    private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(5);
 
-    /// Where a client that knows of no server yet looks for one, in vain.
+    /// An unresolvable placeholder for a client that knows no server yet.
     private static final String NOWHERE = "not-known-yet.invalid:1";
 
     private final ExhibitorSettings settings;
@@ -44,16 +44,16 @@ final class Exhibitor implements EnsembleProvider {
         this.settings = settings;
     }
 
-    /// As last heard; empty before the first answer.
+    /// Returns the last known servers; empty before the first response.
     List<InetSocketAddress> servers() {
         return servers;
     }
 
-    /// Calls it whenever the servers are others than before, and now if any are known.
-    void onChange(Runnable told) {
-        listener = told;
+    /// Calls the listener whenever the server list changes, and immediately if it is already known.
+    void onChange(Runnable changed) {
+        listener = changed;
         if (!servers.isEmpty()) {
-            told.run();
+            changed.run();
         }
     }
 
@@ -66,7 +66,7 @@ final class Exhibitor implements EnsembleProvider {
         try (HttpLine http = new HttpLine(null, ANSWER_MAX)) {
             while (true) {
                 heard(ask(http));
-                Duration pause = servers.isEmpty() ? IMPATIENT : settings.interval();
+                Duration pause = servers.isEmpty() ? INITIAL_INTERVAL : settings.interval();
                 TimeUnit.NANOSECONDS.sleep(
                         Math.min(pause.toNanos(), settings.interval().toNanos()));
             }
@@ -79,7 +79,7 @@ final class Exhibitor implements EnsembleProvider {
         if (answer == null && !failing) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "none of the Exhibitor hosts {0} says which servers there are",
+                    "cannot get the list of ZooKeeper servers from any of the Exhibitor hosts {0}",
                     settings.hosts());
         }
         failing = answer == null;
@@ -89,7 +89,8 @@ final class Exhibitor implements EnsembleProvider {
         }
     }
 
-    /// Asks one after another, those that run beside the servers first; null when nobody answers.
+    /// Queries the hosts in turn, starting with those that run a known ZooKeeper server. Returns
+    /// null if none responds.
     private @Nullable List<InetSocketAddress> ask(HttpLine http) throws InterruptedException {
         List<String> beside = new ArrayList<>();
         servers.forEach(server -> beside.add(ExhibitorSettings.bracketed(server.getHostString())));
@@ -122,7 +123,7 @@ final class Exhibitor implements EnsembleProvider {
         }
     }
 
-    /// The servers in an answer; null when it names none.
+    /// Returns the servers in a response, or null if it lists none.
     static @Nullable List<InetSocketAddress> listed(String body) {
         try {
             Map<String, @Nullable Object> tree = Json.parseObject(body);
@@ -151,7 +152,7 @@ final class Exhibitor implements EnsembleProvider {
 
     @Override
     public void setConnectionString(String servers) {
-        // Exhibitor is who says it.
+        // Only Exhibitor determines the server list.
     }
 
     @Override

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Opens a store on ZooKeeper from the `exhibitor` section: the servers are those that Exhibitor
-/// names, also when they change.
+/// The DCS provider for ZooKeeper with Exhibitor, configured by the `exhibitor` section. It gets
+/// the server list from Exhibitor and follows changes to it.
 public final class ExhibitorProvider implements DcsProvider {
 
     private static final int PORT = 8181;
@@ -42,16 +42,16 @@ public final class ExhibitorProvider implements DcsProvider {
                 store(
                         context.settings(),
                         paths,
-                        WorkLine.timeout(context.timings()),
+                        SharedConnection.timeout(context.timings()),
                         context.time()),
                 context.member(),
                 context.timings().ttl());
     }
 
-    /// @param timeout of the session for reads
+    /// @param timeout the timeout of the session used for reads
     static ZooKeeperStore store(
             ConfigDocument section, KeyPaths paths, Duration timeout, TimeSource time) {
-        LibraryNoise.quieten();
+        LibraryLogging.disableByDefault();
         ZooKeeperSettings settings =
                 ZooKeeperSettings.withoutServers(ExhibitorSettings.SECTION, section);
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));

@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Where an `exhibitor` section says that Exhibitor is.
+/// A validated `exhibitor` section.
 ///
-/// @param hosts as in a URL, an IPv6 address in brackets
-/// @param interval how often it is asked
+/// @param hosts in URL form, with IPv6 addresses in brackets
+/// @param interval the poll interval
 record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
 
     static final String SECTION = "exhibitor";
@@ -31,13 +31,17 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
         List<StoreSetting> all =
                 new ArrayList<>(
                         List.of(
-                                StoreSetting.of("hosts", Kind.LIST, "The hosts of Exhibitor.")
+                                StoreSetting.of("hosts", Kind.LIST, "List of Exhibitor hosts.")
                                         .asRequired(),
-                                StoreSetting.of("port", Kind.PORT, "Its port.").asRequired(),
+                                StoreSetting.of(
+                                                "port",
+                                                Kind.PORT,
+                                                "Port of the Exhibitor REST API.")
+                                        .asRequired(),
                                 StoreSetting.of(
                                                 "poll_interval",
                                                 Kind.SECONDS,
-                                                "How often it is asked which servers there are.")
+                                                "Interval at which the list of ZooKeeper servers is refreshed from Exhibitor.")
                                         .or(Long.toString(INTERVAL))));
         SectionSettings.DESCRIBED.stream()
                 .filter(setting -> !setting.name().equals("hosts"))
@@ -47,13 +51,14 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
 
     /// Reads a section.
     ///
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static ExhibitorSettings of(ConfigDocument settings) {
         StoreSection section = new StoreSection(SECTION, settings);
         List<String> hosts =
                 section.list("hosts").stream().map(text -> host(section, text)).toList();
         if (hosts.isEmpty()) {
-            throw section.wrong("hosts", "is missing: give one host of Exhibitor or several");
+            throw section.wrong("hosts", "is missing; specify at least one Exhibitor host");
         }
         if (section.at("port") == null) {
             throw section.wrong("port", "is missing");
@@ -68,7 +73,9 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
         }
         long seconds = Values.seconds(given).orElse(0);
         if (seconds < 1) {
-            throw section.wrong("poll_interval", "'" + given + "' is no number of seconds, from 1");
+            throw section.wrong(
+                    "poll_interval",
+                    "'" + given + "' is not a valid number of seconds (at least 1)");
         }
         return Duration.ofSeconds(seconds);
     }
@@ -81,12 +88,14 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
                 return host;
             }
         } catch (URISyntaxException _) {
-            // Told below.
+            // Reported below.
         }
-        throw section.wrong("hosts", "'" + text + "' is not a host; the port is given by port");
+        throw section.wrong(
+                "hosts",
+                "'" + text + "' is not a valid host; specify the port in the port setting");
     }
 
-    /// As in a URL.
+    /// Encloses an IPv6 address in brackets.
     static String bracketed(String host) {
         boolean bare = !host.startsWith("[") && host.indexOf(':') != host.lastIndexOf(':');
         return bare ? "[" + host + "]" : host;

@@ -6,19 +6,19 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 
-/// The library's handle, closed without ending its session: keys that live in one are left to
-/// expire, and a server that is silent holds nobody up.
+/// A ZooKeeper handle that closes without ending its session. Ephemeral keys are left to expire,
+/// and an unreachable server does not block the caller.
 final class Handle extends ZooKeeper {
 
     private static final byte[] NO_PASSWORD = new byte[16];
 
-    /// One that looks for a server among several, again and again.
+    /// Creates a handle that keeps trying several servers.
     Handle(String hosts, int timeoutMillis, Watcher watcher, ZKClientConfig config)
             throws IOException {
         super(hosts, timeoutMillis, watcher, config);
     }
 
-    /// One of a given session; 0 for a new one.
+    /// Creates a handle for the given session; 0 for a new session.
     Handle(
             HostProvider host,
             int timeoutMillis,
@@ -38,8 +38,8 @@ final class Handle extends ZooKeeper {
                 config);
     }
 
-    /// Lets go of the connection at once; its threads end soon after. Waits for no lock, since
-    /// [#endSession] holds it while it waits for a server.
+    /// Closes the connection immediately; its threads exit soon after. Takes no lock, because
+    /// [#endSession] holds the lock while it waits for a server.
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void close() {
@@ -52,7 +52,7 @@ final class Handle extends ZooKeeper {
         return true;
     }
 
-    /// Ends the session and with it its keys.
+    /// Ends the session, which deletes its keys.
     void endSession() {
         Thread.ofVirtual()
                 .name("zookeeper-end")

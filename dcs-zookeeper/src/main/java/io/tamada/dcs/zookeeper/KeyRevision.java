@@ -4,18 +4,18 @@ import io.tamada.ha.model.Revision;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// A key's version and which node it is of: a node that is deleted and created again counts its
-/// versions from 0 again.
+/// A key's version together with the identity of its node. The version alone is ambiguous, because
+/// a recreated node starts again at 0.
 ///
 /// @param created the transaction that created the node
-/// @param version of its value
+/// @param version the version of its value
 record KeyRevision(long created, int version) {
 
     static KeyRevision of(Stat stat) {
         return new KeyRevision(stat.getCzxid(), stat.getVersion());
     }
 
-    /// Null for a token that is none of ours.
+    /// Returns null for a revision that this backend did not issue.
     static @Nullable KeyRevision parse(Revision revision) {
         String text = revision.value();
         if (!text.matches("[0-9]{1,18}\\.[0-9]{1,9}")) {

@@ -11,11 +11,12 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
-/// Where a cluster's nodes lie, and the operations that write them.
+/// The paths of a cluster's nodes, and the operations that write them.
 ///
-/// Every node is created with version 1 or more, so that it is never taken for one of Patroni's,
-/// which begin at 0. The leader key's next owner also counts up the version of the base node, whose
-/// value nobody uses: a guard on both versions holds for one ownership only.
+/// Every node is created with version 1 or higher, so it is never confused with one of Patroni's,
+/// which start at 0. Each new owner of the leader key also increments the version of the base node,
+/// whose value is unused. A condition on both versions therefore matches only one period of
+/// ownership.
 record Layout(KeyPaths paths, List<ACL> acls) {
 
     private static final byte[] EMPTY = new byte[0];
@@ -32,12 +33,12 @@ record Layout(KeyPaths paths, List<ACL> acls) {
         return paths.absolute(key);
     }
 
-    /// Where members publish themselves.
+    /// The parent node of the member keys.
     String members() {
         return path(KeyPaths.MEMBERS.substring(0, KeyPaths.MEMBERS.length() - 1));
     }
 
-    /// Whether several members want to own the key.
+    /// Whether several members compete for the key.
     static boolean isContested(String key) {
         return key.equals(KeyPaths.key(DcsKey.LEADER));
     }
@@ -46,12 +47,12 @@ record Layout(KeyPaths paths, List<ACL> acls) {
         return value.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Counts up the base node's version, if it is still the given one; -1 for whatever it is.
+    /// Increments the base node's version if it equals the given one; -1 matches any version.
     static Op counted(String base, int version) {
         return Op.setData(base, EMPTY, version);
     }
 
-    /// Creates a node; the last operation tells its state.
+    /// Creates a node. The last operation returns its state.
     List<Op> created(String key, String value, CreateMode mode) {
         byte[] bytes = bytes(value);
         return List.of(Op.create(path(key), bytes, acls, mode), Op.setData(path(key), bytes, 0));
@@ -67,14 +68,14 @@ record Layout(KeyPaths paths, List<ACL> acls) {
         return parents;
     }
 
-    /// Why the precondition doesn't hold of the node; null when it does.
+    /// Returns why the node fails the precondition, or null if it holds.
     static @Nullable String objection(Precondition when, @Nullable Node node) {
         return switch (when) {
             case Precondition.Whatever _ -> null;
             case Precondition.Absent _ -> node == null ? null : "the key exists";
             case Precondition.At(var revision) -> {
                 if (node == null) {
-                    yield "the key is gone";
+                    yield "the key no longer exists";
                 }
                 yield node.revision().equals(KeyRevision.parse(revision))
                         ? null

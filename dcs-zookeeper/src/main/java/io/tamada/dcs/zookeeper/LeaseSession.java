@@ -11,19 +11,19 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.jspecify.annotations.Nullable;
 
-/// A session that owns keys.
+/// A ZooKeeper session that owns keys.
 ///
-/// The library keeps a session alive for as long as it is connected. Here that is no renewal: what
-/// a follower of the ensemble hears from its clients reaches the ensemble's leader later, or never.
-/// A renewal connects anew, by which the leader itself begins to count from zero, and over that
-/// connection it has a transaction committed by a majority, which shows that it still leads. A
-/// session that is not renewed within its time is ended.
+/// The library keeps a session alive while it is connected, but that is not a safe renewal: a
+/// follower forwards client heartbeats to the ensemble leader late or never. A renewal therefore
+/// reconnects, which makes the leader itself reset the session timer. It then commits a transaction
+/// over that connection, which proves that the leader still has a majority. A session that is not
+/// renewed within its TTL is ended.
 ///
-/// So a connection that nobody uses is of no use, and closed before the library gives a sign of
-/// life over it.
+/// An idle connection is therefore useless, and is closed before the library sends a heartbeat over
+/// it.
 final class LeaseSession {
 
-    /// What came of a renewal or a write.
+    /// The result of a renewal or a write.
     sealed interface Outcome {
         record Done(Answer answer) implements Outcome {}
 
@@ -31,7 +31,7 @@ final class LeaseSession {
     }
 
     private interface Call {
-        Answer over(Line line) throws InterruptedException;
+        Answer over(SessionConnection connection) throws InterruptedException;
     }
 
     private final Dialer dialer;
@@ -41,7 +41,7 @@ final class LeaseSession {
     private final byte[] password;
     private final int timeoutMillis;
     private final ReentrantLock connecting = new ReentrantLock();
-    private volatile Line line;
+    private volatile SessionConnection connection;
     private volatile long renewedAt;
     private volatile boolean gone;
 
@@ -50,20 +50,20 @@ final class LeaseSession {
             Dialer dialer,
             TimeSource time,
             ScheduledExecutorService timer,
-            Line line,
+            SessionConnection connection,
             long openedAt) {
         this.dialer = dialer;
         this.time = time;
         this.timer = timer;
-        this.line = line;
-        this.id = line.session();
-        this.password = line.password();
-        this.timeoutMillis = line.timeoutMillis();
+        this.connection = connection;
+        this.id = connection.session();
+        this.password = connection.password();
+        this.timeoutMillis = connection.timeoutMillis();
         this.renewedAt = openedAt;
-        closeWhenIdle(line);
+        closeWhenIdle(connection);
     }
 
-    private void closeWhenIdle(Line open) {
+    private void closeWhenIdle(SessionConnection open) {
         Duration left = ttl().dividedBy(4).minus(open.idle());
         if (left.isPositive()) {
             var _ = timer.schedule(() -> closeWhenIdle(open), left.toNanos(), TimeUnit.NANOSECONDS);
@@ -76,24 +76,24 @@ final class LeaseSession {
         return id;
     }
 
-    /// As granted by the server that was connected to last: another may grant less.
+    /// Returns the TTL granted by the most recently used server. Another server may grant less.
     Duration ttl() {
-        return Duration.ofMillis(line.timeoutMillis());
+        return Duration.ofMillis(connection.timeoutMillis());
     }
 
     boolean isGone() {
         return gone;
     }
 
-    /// What is left until it has to be ended, from its last renewal.
+    /// Returns the time left until the session must be ended, measured from its last renewal.
     Duration left() {
         return ttl().minusNanos(time.nanos() - renewedAt);
     }
 
-    /// Begins to count from zero again, no earlier than from when the call began.
+    /// Resets the session timer, no earlier than the start of the call.
     ///
-    /// @param check any path: whatever the answer about it, a majority has agreed on it
-    /// @param reads answered after that; none to leave it at the answer about the path
+    /// @param check any path; every result of checking it has been agreed by a majority
+    /// @param reads executed after the check; if empty, the result of the check is returned
     Outcome renew(String check, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
             long begun = time.nanos();
@@ -104,7 +104,7 @@ final class LeaseSession {
                 case Dial.Failed(String problem) -> {
                     return new Outcome.Done(Answer.unsent(problem));
                 }
-                case Dial.Connected(Line fresh) -> {
+                case Dial.Connected(SessionConnection fresh) -> {
                     Answer agreed = fresh.multi(List.of(Op.check(check, -1)), by);
                     Answer answer =
                             isSettled(agreed) && !reads.isEmpty()
@@ -121,9 +121,9 @@ final class LeaseSession {
         }
     }
 
-    /// Keeps it alive over the connection that there is, which is enough for keys that no lease
-    /// rests on: the ensemble's leader hears of it a little later. A connection over which no
-    /// answer comes is left for another.
+    /// Keeps the session alive over the existing connection. The ensemble leader learns of it
+    /// slightly later, which is sufficient for keys other than the leader key. A connection that
+    /// does not respond is replaced.
     ///
     /// @param check as in [#renew]
     Outcome keep(String check, Deadline by) throws InterruptedException {
@@ -146,7 +146,7 @@ final class LeaseSession {
         }
     }
 
-    /// Answers of the ensemble, not of a connection.
+    /// True for a result from the ensemble, as opposed to a connection error.
     static boolean isSettled(Answer answer) {
         return switch (answer.code()) {
             case OK, NONODE, NOAUTH, BADVERSION -> true;
@@ -154,7 +154,7 @@ final class LeaseSession {
         };
     }
 
-    /// The connection is of no more use, whatever became of the session.
+    /// True if the connection is no longer usable, regardless of the session's state.
     private static boolean isOver(Answer answer) {
         return answer.code() == Code.SESSIONMOVED || answer.code() == Code.CONNECTIONLOSS;
     }
@@ -164,7 +164,7 @@ final class LeaseSession {
         return asked(open -> open.multi(operations, by), false, by);
     }
 
-    /// Reads what was written before the call.
+    /// Reads a state that includes all earlier writes.
     Outcome read(String base, List<Op> reads, Deadline by) throws InterruptedException {
         return asked(open -> open.read(base, reads, by), true, by);
     }
@@ -178,7 +178,7 @@ final class LeaseSession {
                 case Dial.Failed(String problem) -> {
                     return new Outcome.Done(Answer.unsent(problem));
                 }
-                case Dial.Connected(Line open) -> {
+                case Dial.Connected(SessionConnection open) -> {
                     Answer answer = call.over(open);
                     if (gone) {
                         return new Outcome.Gone();
@@ -187,8 +187,8 @@ final class LeaseSession {
                         return new Outcome.Done(answer);
                     }
                     open.retire();
-                    // Moved: a connection that was given up reached its server after all, and
-                    // nothing was done over this one.
+                    // SESSIONMOVED: an abandoned connection attempt reached its server after all,
+                    // and nothing was executed over this connection.
                     boolean undone = !answer.sent() || answer.code() == Code.SESSIONMOVED;
                     if (!(undone || repeatable) || by.hasPassed()) {
                         return new Outcome.Done(answer);
@@ -198,7 +198,7 @@ final class LeaseSession {
         }
     }
 
-    /// The present connection, or a new one.
+    /// Returns the current connection or opens a new one.
     private Dial connected(boolean anew, Deadline by) throws InterruptedException {
         if (!connecting.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return new Dial.Failed("another call is still connecting");
@@ -207,12 +207,12 @@ final class LeaseSession {
             if (gone) {
                 return new Dial.Expired();
             }
-            if (!anew && line.isUsable()) {
-                return new Dial.Connected(line);
+            if (!anew && connection.isUsable()) {
+                return new Dial.Connected(connection);
             }
             Dial dial = dialer.dial(id, password, timeoutMillis, by);
             switch (dial) {
-                case Dial.Connected(Line fresh) -> adopt(fresh);
+                case Dial.Connected(SessionConnection fresh) -> adopt(fresh);
                 case Dial.Expired _ -> abandon();
                 case Dial.Failed _ -> {}
             }
@@ -222,28 +222,28 @@ final class LeaseSession {
         }
     }
 
-    private synchronized void adopt(Line fresh) {
+    private synchronized void adopt(SessionConnection fresh) {
         if (gone) {
             fresh.drop();
         } else {
-            line.retire();
-            line = fresh;
+            connection.retire();
+            connection = fresh;
             closeWhenIdle(fresh);
         }
     }
 
-    /// Ends it, so that its keys vanish now.
+    /// Ends the session, which deletes its keys immediately.
     synchronized void end() {
         if (!gone) {
             gone = true;
-            line.endSession();
+            connection.endSession();
         }
     }
 
-    /// Lets go of it; its keys stay until it runs out.
+    /// Disconnects. The keys remain until the session expires.
     synchronized void abandon() {
         gone = true;
-        line.drop();
+        connection.drop();
     }
 
     @Override

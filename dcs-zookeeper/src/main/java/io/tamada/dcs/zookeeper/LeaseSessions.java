@@ -12,20 +12,19 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions that this process has opened and not let go of.
+/// The sessions that this process has opened and still holds.
 final class LeaseSessions implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(LeaseSessions.class.getName());
 
-    /// How much later than at its time a session is ended: answers that are on their way come
-    /// first.
+    /// The delay after expiry before a session is ended, so that responses in transit arrive first.
     private static final Duration GRACE = Duration.ofMillis(20);
 
     private final Dialer dialer;
     private final TimeSource time;
     private final Map<String, LeaseSession> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
-    private volatile @Nullable Duration toldOf;
+    private volatile @Nullable Duration loggedTtl;
 
     LeaseSessions(Dialer dialer, TimeSource time) {
         this.dialer = dialer;
@@ -42,16 +41,16 @@ final class LeaseSessions implements AutoCloseable {
         int millis = (int) Math.min(Integer.MAX_VALUE, ttl.toMillis());
         return switch (dialer.dial(0, new byte[0], millis, by)) {
             case Dial.Failed(String problem) -> new SessionResult.Unknown(problem);
-            case Dial.Expired _ -> new SessionResult.Unknown("no session was opened");
-            case Dial.Connected(Line line) -> {
-                LeaseSession session = new LeaseSession(dialer, time, timer, line, begun);
+            case Dial.Expired _ -> new SessionResult.Unknown("cannot open a ZooKeeper session");
+            case Dial.Connected(SessionConnection connection) -> {
+                LeaseSession session = new LeaseSession(dialer, time, timer, connection, begun);
                 open.put(session.toString(), session);
                 if (timer.isShutdown()) {
                     session.end();
                     yield new SessionResult.Unknown(ZooKeeperStore.CLOSED);
                 }
                 watchOver(session);
-                tellOfLess(ttl, session.ttl());
+                warnIfShortened(ttl, session.ttl());
                 yield new SessionResult.Granted(described(session));
             }
         };
@@ -61,7 +60,7 @@ final class LeaseSessions implements AutoCloseable {
         return new Session(session.toString(), session.ttl());
     }
 
-    /// Null for one that is gone, or that isn't ours.
+    /// Returns null for a session that has ended or that this process did not open.
     @Nullable LeaseSession find(Session session) {
         LeaseSession found = open.get(session.id());
         if (found != null && found.isGone()) {
@@ -89,12 +88,12 @@ final class LeaseSessions implements AutoCloseable {
         }
     }
 
-    private void tellOfLess(Duration wanted, Duration granted) {
-        if (granted.compareTo(wanted) < 0 && !granted.equals(toldOf)) {
-            toldOf = granted;
+    private void warnIfShortened(Duration wanted, Duration granted) {
+        if (granted.compareTo(wanted) < 0 && !granted.equals(loggedTtl)) {
+            loggedTtl = granted;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "ttl: {0} s asked for, ZooKeeper grants {1} s at most (its maxSessionTimeout)",
+                    "ttl is {0} s, but the maximum in ZooKeeper is {1} s (its maxSessionTimeout); using the maximum",
                     wanted.toMillis() / 1000.0,
                     granted.toMillis() / 1000.0);
         }

@@ -7,14 +7,14 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// A node as read.
+/// A ZooKeeper node as read.
 record Node(String value, Stat stat) {
 
     KeyRevision revision() {
         return KeyRevision.of(stat);
     }
 
-    /// The token of the session it belongs to; null for none.
+    /// Returns the ID of the owning session, or null for a persistent node.
     @Nullable String session() {
         return stat.getEphemeralOwner() == 0 ? null : token(stat.getEphemeralOwner());
     }
@@ -27,7 +27,7 @@ record Node(String value, Stat stat) {
         return Long.toHexString(session);
     }
 
-    /// What operation `index` read; null when there is no such node.
+    /// Returns the node read by operation `index`, or null if it does not exist.
     static @Nullable Node read(List<OpResult> results, int index) {
         return results.get(index) instanceof OpResult.GetDataResult found
                 ? new Node(text(found.getData()), found.getStat())
@@ -38,7 +38,7 @@ record Node(String value, Stat stat) {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
-    /// The answer of a read as a whole, of which nodes that are missing are a part.
+    /// Returns the results of a read, or null if it failed. A missing node is not a failure.
     static @Nullable List<OpResult> results(Answer answer) {
         List<OpResult> results = answer.results();
         if (results == null) {

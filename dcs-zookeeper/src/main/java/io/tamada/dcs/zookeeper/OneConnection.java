@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.client.HostProvider;
 
-/// Lets the library connect once, to one server. When it would connect again the first connection
-/// is over, and whatever it still has in its queue must never be sent.
+/// Lets the library connect once, to one server. A second attempt means that the first connection
+/// has ended, and the requests still queued must never be sent.
 final class OneConnection implements HostProvider {
 
     private static final InetSocketAddress NOWHERE =
@@ -19,7 +19,7 @@ final class OneConnection implements HostProvider {
     private final Runnable over;
     private final AtomicBoolean used = new AtomicBoolean();
 
-    /// @param over called when the connection is over, or was never made
+    /// @param over called when the connection has ended or could not be established
     OneConnection(InetSocketAddress server, Runnable over) {
         this.server = server;
         this.over = over;

@@ -12,10 +12,10 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
-/// Writes of keys that live in a session.
+/// Writes ephemeral keys.
 ///
-/// A node's owner never changes. A key passes to another session by one transaction that deletes
-/// the node and creates it again, guarded by what was read.
+/// A node's owner cannot change. A key moves to another session in one transaction that deletes and
+/// recreates the node, conditional on the state that was read.
 final class OwnedKeys {
 
     private static final WriteResult LOST = new WriteResult.Refused(KeyValueStore.SESSION_LOST);
@@ -69,7 +69,8 @@ final class OwnedKeys {
                 return refusal;
             }
             if (by.hasPassed()) {
-                return new WriteResult.Unknown("the key kept changing");
+                return new WriteResult.Unknown(
+                        "timed out because of concurrent changes to the key");
             }
         }
     }

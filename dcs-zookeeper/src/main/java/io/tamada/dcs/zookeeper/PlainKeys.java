@@ -14,19 +14,19 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
-/// Writes of keys that belong to no session, and every removal.
+/// Writes persistent keys, and deletes keys of both kinds.
 final class PlainKeys {
 
-    /// A sync key that is removed stays with this value, as Patroni does it: its versions go on
-    /// counting.
+    /// A removed sync key is set to this value instead, as in Patroni, so that its version keeps
+    /// increasing.
     private static final String NO_SYNC = "{}";
 
     private static final String SYNC = KeyPaths.key(DcsKey.SYNC);
 
     private final Layout layout;
-    private final WorkLine work;
+    private final SharedConnection work;
 
-    PlainKeys(Layout layout, WorkLine work) {
+    PlainKeys(Layout layout, SharedConnection work) {
         this.layout = layout;
         this.work = work;
     }
@@ -66,12 +66,13 @@ final class PlainKeys {
                 return refusal;
             }
             if (by.hasPassed()) {
-                return new WriteResult.Unknown("the key kept changing");
+                return new WriteResult.Unknown(
+                        "timed out because of concurrent changes to the key");
             }
         }
     }
 
-    /// Null when it is worth another try: the key changed between looking at it and writing.
+    /// Returns null if the write should be retried because the key changed after it was read.
     static @Nullable WriteResult settled(Answer answer, Precondition when, int last) {
         return switch (answer.code()) {
             case OK -> new WriteResult.Applied(KeyRevision.of(answer.written(last)).token());
@@ -84,16 +85,17 @@ final class PlainKeys {
         };
     }
 
-    /// What an answer means that is none of those that were reckoned with.
+    /// Converts an unexpected response to a write result.
     private static WriteResult failed(Answer answer) {
         return answer.isUnknown() || !answer.sent()
                 ? new WriteResult.Unknown(answer.problem())
                 : new WriteResult.Refused(answer.problem());
     }
 
-    /// Creates the nodes above a key. An outer one may be there although we may not create it.
+    /// Creates the parent nodes of a key. An outer node may exist even if this client is not
+    /// allowed to create it.
     ///
-    /// @return why there can't be an innermost one; null when it is worth another try
+    /// @return why the innermost parent cannot be created; null if the write should be retried
     @Nullable WriteResult createParents(String key, Deadline by) throws InterruptedException {
         WriteResult refusal = null;
         for (Op parent : layout.parents(key)) {
@@ -142,7 +144,8 @@ final class PlainKeys {
             Node base = Node.read(results, 0);
             Node node = Node.read(results, 1);
             if (base == null || node == null || !session.id().equals(node.session())) {
-                return new WriteResult.Refused("the key is somebody else's, or gone");
+                return new WriteResult.Refused(
+                        "the key is owned by another session or no longer exists");
             }
             WriteResult result = removed(key, base, node, by);
             if (result != null) {
@@ -170,12 +173,15 @@ final class PlainKeys {
         return switch (answer.code()) {
             case OK -> new WriteResult.Applied(node.revision().token());
             case BADVERSION, NONODE ->
-                    by.hasPassed() ? new WriteResult.Unknown("the key kept changing") : null;
+                    by.hasPassed()
+                            ? new WriteResult.Unknown(
+                                    "timed out because of concurrent changes to the key")
+                            : null;
             default -> failed(answer);
         };
     }
 
-    /// Deletes the base node with all that is below it.
+    /// Deletes the base node recursively.
     WriteResult removeAll(Deadline by) throws InterruptedException {
         Answer answer = removeTree(layout.base(), by);
         return switch (answer.code()) {

@@ -4,7 +4,7 @@ import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import java.util.List;
 
-/// The settings of a section of ours, for validation and documentation.
+/// The settings of the `zookeeper` section, for validation and documentation.
 final class SectionSettings {
 
     static final List<StoreSetting> DESCRIBED =
@@ -12,30 +12,37 @@ final class SectionSettings {
                     StoreSetting.of(
                                     "hosts",
                                     Kind.LIST,
-                                    "The servers, each as host or host:port; standard port: 2181.")
+                                    "List of ZooKeeper servers, each as host or host:port. The default port is 2181.")
                             .asRequired(),
-                    StoreSetting.of("use_ssl", Kind.FLAG, "Whether connections are encrypted.")
+                    StoreSetting.of("use_ssl", Kind.FLAG, "Whether to connect with TLS.")
                             .or("false"),
                     StoreSetting.of(
                             "cacert",
                             Kind.TEXT,
-                            "Authorities that sign the servers' certificates; standard: those of the Java runtime."),
-                    StoreSetting.of("cert", Kind.TEXT, "Our certificate in PEM."),
-                    StoreSetting.of("key", Kind.TEXT, "Its key in PEM; standard: in cert."),
-                    StoreSetting.of("key_password", Kind.TEXT, "Password of the key.").asSecret(),
+                            "CA certificate file for verifying the servers. Defaults to the Java runtime's trust store."),
+                    StoreSetting.of("cert", Kind.TEXT, "Client certificate file in PEM format."),
+                    StoreSetting.of(
+                            "key",
+                            Kind.TEXT,
+                            "Client private key file in PEM format. Defaults to cert."),
+                    StoreSetting.of(
+                                    "key_password",
+                                    Kind.TEXT,
+                                    "Password of the client private key.")
+                            .asSecret(),
                     StoreSetting.of(
                                     "verify",
                                     Kind.FLAG,
-                                    "Whether a server's certificate has to bear its name.")
+                                    "Whether to verify that a server's certificate matches its host name.")
                             .or("true"),
                     StoreSetting.of(
                             "set_acls",
                             Kind.MAPPING,
-                            "Who may do what with our nodes: principals, each with a list of CREATE, READ, WRITE, DELETE, ADMIN, ALL."),
+                            "ACL for the nodes that Tamada creates. Maps each principal to a list of CREATE, READ, WRITE, DELETE, ADMIN or ALL."),
                     StoreSetting.of(
                                     "auth_data",
                                     Kind.MAPPING,
-                                    "How we prove who we are: schemes, each with its credential.")
+                                    "Authentication data. Maps each scheme to its credential.")
                             .asSecret());
 
     private SectionSettings() {}

@@ -11,19 +11,19 @@ import java.util.TreeSet;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
-/// Reads all keys of a cluster by one request, as of one moment.
+/// Reads all keys of a cluster atomically in one request.
 ///
-/// Which members there are is guessed from the last time and confirmed by the same request; a wrong
-/// guess is repeated.
+/// The request assumes the member list of the previous read and also fetches the current list. It
+/// is repeated if a member was missing.
 final class Snapshot {
 
     private static final List<String> SINGLES = singles();
 
     private final Layout layout;
-    private final WorkLine work;
+    private final SharedConnection work;
     private volatile List<String> members = List.of();
 
-    Snapshot(Layout layout, WorkLine work) {
+    Snapshot(Layout layout, SharedConnection work) {
         this.layout = layout;
         this.work = work;
     }
@@ -59,7 +59,8 @@ final class Snapshot {
                 return new Range.Seen(entries(keys, results));
             }
             if (by.hasPassed()) {
-                return new Range.Unknown("the members kept changing");
+                return new Range.Unknown(
+                        "timed out because of concurrent changes to the member list");
             }
         }
     }

@@ -27,7 +27,8 @@ final class TlsConnector extends ChannelDuplexHandler {
         this.context = context;
     }
 
-    /// The latest TLS failure; null when a server has answered since, or that one has gone away.
+    /// Returns the latest TLS failure; null if a server has responded since, or the failing server
+    /// has become unreachable.
     @Nullable String problem() {
         Failure failure = latest.get();
         return failure == null ? null : failure.server() + ": " + failure.problem();

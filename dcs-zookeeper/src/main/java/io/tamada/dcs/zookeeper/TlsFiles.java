@@ -10,13 +10,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What a TLS connection needs.
+/// The TLS settings of a ZooKeeper connection.
 ///
-/// @param verifiesNames whether the server's certificate has to bear its name
+/// @param verifiesNames whether the server's certificate must match its host name
 record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames) {
 
-    /// @return null when the section asks for none
-    /// @throws IllegalArgumentException for a wrong setting
+    /// @return null if the section does not enable TLS
+    /// @throws IllegalArgumentException for an invalid setting
     static @Nullable TlsFiles of(StoreSection section) {
         if (!section.flag("use_ssl", false)) {
             return null;
@@ -26,7 +26,7 @@ record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames)
         if (!verify && ca == null) {
             throw section.wrong(
                     "verify",
-                    "false needs cacert: the server's name is not looked at then, but who signed its certificate still is");
+                    "false requires cacert: it disables host name verification, but the certificate chain is still verified");
         }
         return new TlsFiles(section.tls(true), section.exactly("key_password"), verify);
     }

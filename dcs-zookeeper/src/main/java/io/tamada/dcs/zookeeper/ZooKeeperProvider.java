@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 
-/// Opens a store on ZooKeeper from the `zookeeper` section. The servers have to be of release 3.6
+/// The DCS provider for ZooKeeper, configured by the `zookeeper` section. It requires ZooKeeper 3.6
 /// or later.
 public final class ZooKeeperProvider implements DcsProvider {
 
@@ -42,20 +42,20 @@ public final class ZooKeeperProvider implements DcsProvider {
                         section(),
                         context.settings(),
                         paths,
-                        WorkLine.timeout(context.timings()),
+                        SharedConnection.timeout(context.timings()),
                         context.time()),
                 context.member(),
                 context.timings().ttl());
     }
 
-    /// @param timeout of the session for reads
+    /// @param timeout the timeout of the session used for reads
     static ZooKeeperStore store(
             String name,
             ConfigDocument section,
             KeyPaths paths,
             Duration timeout,
             TimeSource time) {
-        LibraryNoise.quieten();
+        LibraryLogging.disableByDefault();
         ZooKeeperSettings settings = ZooKeeperSettings.of(name, section);
         // The chroot is a prefix of our paths, so that it is created like any other parent node.
         KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);

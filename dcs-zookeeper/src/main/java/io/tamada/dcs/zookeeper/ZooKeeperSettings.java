@@ -16,11 +16,11 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.jspecify.annotations.Nullable;
 
-/// A section of ours, checked.
+/// A validated `zookeeper` section.
 ///
-/// @param servers the configured ones
-/// @param chroot the node below which all paths lie; empty for the root
-/// @param acls of every node that is created
+/// @param servers the configured servers
+/// @param chroot the parent node of all paths; empty for the root
+/// @param acls the ACL of every created node
 /// @param tls null without TLS
 record ZooKeeperSettings(
         List<InetSocketAddress> servers,
@@ -46,7 +46,7 @@ record ZooKeeperSettings(
         auths = List.copyOf(auths);
     }
 
-    /// Proof of who we are, for instance `digest` and `user:password`.
+    /// A credential, for example scheme `digest` with `user:password`.
     record Auth(String scheme, String credential) {
         @Override
         public String toString() {
@@ -56,8 +56,9 @@ record ZooKeeperSettings(
 
     /// Reads a section.
     ///
-    /// @param name of the section
-    /// @throws IllegalArgumentException for a wrong setting: its name, its value, what is allowed
+    /// @param name the section name
+    /// @throws IllegalArgumentException for an invalid setting, with its name, its value and the
+    ///   allowed values
     static ZooKeeperSettings of(String name, ConfigDocument section) {
         Reader reader = new Reader(new StoreSection(name, section));
         return new ZooKeeperSettings(
@@ -68,7 +69,7 @@ record ZooKeeperSettings(
                 TlsFiles.of(reader.section()));
     }
 
-    /// Reads a section that doesn't say itself which servers there are.
+    /// Reads a section that does not list the servers.
     static ZooKeeperSettings withoutServers(String name, ConfigDocument section) {
         Reader reader = new Reader(new StoreSection(name, section));
         return new ZooKeeperSettings(
@@ -80,16 +81,16 @@ record ZooKeeperSettings(
         ZKClientConfig config =
                 connector == null ? new ZKClientConfig() : new TlsClientConfig(connector);
         boolean login = System.getProperty("java.security.auth.login.config") != null;
-        // A name looked up in reverse costs time, and without a login nobody needs it.
+        // SASL needs a slow reverse DNS lookup, which is pointless without a login.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(login));
         if (login && config.getProperty(X509Util.FIPS_MODE_PROPERTY) == null) {
-            // The library's standard forbids logins by name and password.
+            // The library's default forbids login by name and password.
             config.setProperty(X509Util.FIPS_MODE_PROPERTY, "false");
         }
         return config;
     }
 
-    /// The servers as the library wants them.
+    /// Formats the servers as a ZooKeeper connection string.
     static String connectString(List<InetSocketAddress> servers) {
         return String.join(
                 ",",
@@ -112,7 +113,7 @@ record ZooKeeperSettings(
                             .toList();
             if (hosts.isEmpty()) {
                 throw section.wrong(
-                        "hosts", "is missing: give one server or several, as host:port");
+                        "hosts", "is missing; specify at least one server as host:port");
             }
             return hosts.stream().map(this::server).toList();
         }
@@ -150,7 +151,7 @@ record ZooKeeperSettings(
                 }
                 return InetSocketAddress.createUnresolved(host, number);
             } catch (IllegalArgumentException _) {
-                throw section.wrong("hosts", "'" + text + "' is not host:port");
+                throw section.wrong("hosts", "'" + text + "' is not a valid host:port");
             }
         }
 
@@ -187,7 +188,7 @@ record ZooKeeperSettings(
                             "set_acls." + principal,
                             "'"
                                     + text
-                                    + "' is no permission: CREATE, READ, WRITE, DELETE, ADMIN or ALL");
+                                    + "' is not a valid permission; use CREATE, READ, WRITE, DELETE, ADMIN or ALL");
                 }
                 bits |= bit;
             }

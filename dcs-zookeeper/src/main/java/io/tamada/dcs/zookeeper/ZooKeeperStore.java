@@ -15,14 +15,14 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster's keys in ZooKeeper.
+/// Stores one cluster's keys in ZooKeeper.
 ///
-/// Reads and keys that stay go over one connection, each session of ours has another.
+/// Reads and persistent keys share one connection. Each lease session has its own.
 final class ZooKeeperStore implements KeyValueStore {
 
-    static final String CLOSED = "this store is closed";
+    static final String CLOSED = "the DCS client is closed";
 
-    /// A server grants twice its tick at least, which is nearly always more.
+    /// A server grants at least twice its tick time, which is almost always more than this.
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
     private static final DcsCapabilities CAPABILITIES =
@@ -30,7 +30,7 @@ final class ZooKeeperStore implements KeyValueStore {
                     true, DcsCapabilities.Expiry.STORE, TTL_MIN, Duration.ofMillis(1), true, false);
 
     private final Layout layout;
-    private final WorkLine work;
+    private final SharedConnection work;
     private final LeaseSessions sessions;
     private final ChangeHints hints;
     private final Snapshot snapshot;
@@ -38,7 +38,7 @@ final class ZooKeeperStore implements KeyValueStore {
     private final OwnedKeys owned;
     private volatile boolean closed;
 
-    /// @param timeout of the session for reads
+    /// @param timeout the timeout of the session used for reads
     ZooKeeperStore(
             Layout layout,
             Dialer dialer,
@@ -47,7 +47,7 @@ final class ZooKeeperStore implements KeyValueStore {
             TimeSource time) {
         this.layout = layout;
         this.hints = new ChangeHints(layout.paths());
-        this.work = new WorkLine(dialer, servers, timeout, hints::connectionChanged);
+        this.work = new SharedConnection(dialer, servers, timeout, hints::connectionChanged);
         this.sessions = new LeaseSessions(dialer, time);
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
@@ -129,7 +129,7 @@ final class ZooKeeperStore implements KeyValueStore {
         return node != null && own.isNamed(node.session())
                 ? new SessionResult.Granted(renewed)
                 : new SessionResult.NotOwner(
-                        renewed, "the key belongs to somebody else, or is gone");
+                        renewed, "the key is owned by another session or no longer exists");
     }
 
     @Override
@@ -163,7 +163,7 @@ final class ZooKeeperStore implements KeyValueStore {
         return hints.add(wakeUps, work.curator());
     }
 
-    /// The ensemble has other servers than before: those that are gone are left.
+    /// Reconnects after the ensemble's server list has changed, to leave removed servers.
     void serversChanged() {
         if (!closed) {
             work.move();

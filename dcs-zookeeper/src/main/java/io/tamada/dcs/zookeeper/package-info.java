@@ -1,4 +1,4 @@
-/// The store on ZooKeeper, in Patroni's layout.
+/// The ZooKeeper DCS backend, using Patroni's key layout.
 @NullMarked
 package io.tamada.dcs.zookeeper;
 

@@ -156,10 +156,12 @@ class ExhibitorTest {
         assertThat(settings.port()).isEqualTo(8181);
         assertThat(settings.interval()).isEqualTo(Duration.ofMinutes(5));
         wrong(Map.of("port", 1), "hosts: is missing");
-        wrong(Map.of("hosts", "a:1", "port", 1), "hosts: 'a:1' is not a host");
+        wrong(Map.of("hosts", "a:1", "port", 1), "hosts: 'a:1' is not a valid host");
         wrong(Map.of("hosts", "a"), "port: is missing");
-        wrong(Map.of("hosts", "a", "port", "x"), "port: 'x' is not a port");
-        wrong(Map.of("hosts", "a", "port", 1, "poll_interval", 0), "poll_interval: '0' is no");
+        wrong(Map.of("hosts", "a", "port", "x"), "port: 'x' is not a valid port");
+        wrong(
+                Map.of("hosts", "a", "port", 1, "poll_interval", 0),
+                "poll_interval: '0' is not a valid number");
     }
 
     private static void wrong(Map<String, Object> section, String message) {

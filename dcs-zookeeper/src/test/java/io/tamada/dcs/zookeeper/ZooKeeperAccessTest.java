@@ -93,7 +93,9 @@ class ZooKeeperAccessTest {
         Eventually.await(
                 "it is said what is wrong",
                 () -> {
-                    assertThat(problem(store)).contains("not authorised").doesNotContain("wrong");
+                    assertThat(problem(store))
+                            .contains("permission denied")
+                            .doesNotContain("wrong");
                     return true;
                 });
     }
@@ -137,7 +139,7 @@ class ZooKeeperAccessTest {
                         store.put("config", "{}", Precondition.absent(), null, soon()),
                         store.put("leader", "a", Precondition.absent(), session, soon()))) {
             assertThat(result).isInstanceOf(WriteResult.Refused.class);
-            assertThat(result.toString()).contains("not authorised");
+            assertThat(result.toString()).contains("permission denied");
         }
     }
 
@@ -237,7 +239,7 @@ class ZooKeeperAccessTest {
         encrypted.put("key_password", "incorrect");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> store(encrypted))
-                .withMessageContaining("client.encrypted.key: the private key can't be read");
+                .withMessageContaining("client.encrypted.key: cannot read the private key");
 
         Map<String, @Nullable Object> nameless = new HashMap<>(section);
         nameless.remove("cert");

@@ -85,7 +85,8 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
                 ZooKeeperSettings.of("zookeeper", Stores.section(proxy.port()));
         Dialer dialer = new Dialer(settings::servers, settings);
         Deadline by = within(Duration.ofSeconds(30));
-        Line line = ((Dial.Connected) dialer.dial(0, new byte[0], 20_000, by)).line();
+        SessionConnection line =
+                ((Dial.Connected) dialer.dial(0, new byte[0], 20_000, by)).connection();
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
         closing(timer::shutdownNow);
         LeaseSession session = new LeaseSession(dialer, TIME, timer, line, TIME.nanos());

@@ -50,9 +50,9 @@ class ZooKeeperSettingsTest {
     @Test
     void what_is_no_host_is_told_of() {
         wrong(Map.of(), "hosts: is missing");
-        wrong(Map.of("hosts", "a:b"), "hosts: 'a:b' is not host:port");
-        wrong(Map.of("hosts", "a:70000"), "hosts: 'a:70000' is not host:port");
-        wrong(Map.of("hosts", ":1"), "hosts: ':1' is not host:port");
+        wrong(Map.of("hosts", "a:b"), "hosts: 'a:b' is not a valid host:port");
+        wrong(Map.of("hosts", "a:70000"), "hosts: 'a:70000' is not a valid host:port");
+        wrong(Map.of("hosts", ":1"), "hosts: ':1' is not a valid host:port");
     }
 
     @Test
@@ -75,7 +75,7 @@ class ZooKeeperSettingsTest {
         assertThat(of(Map.of("hosts", "a")).acls()).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
         wrong(
                 Map.of("hosts", "a", "set_acls", Map.of("x", List.of("SEE"))),
-                "set_acls.x: 'SEE' is no permission");
+                "set_acls.x: 'SEE' is not a valid permission");
         wrong(Map.of("hosts", "a", "set_acls", "x"), "set_acls: must be a mapping");
     }
 
@@ -91,9 +91,13 @@ class ZooKeeperSettingsTest {
     void tls_needs_files_that_can_be_read() {
         wrong(
                 Map.of("hosts", "a", "use_ssl", true, "cacert", "/nowhere/ca.pem"),
-                "cacert: /nowhere/ca.pem can't be read");
-        wrong(Map.of("hosts", "a", "use_ssl", "perhaps"), "use_ssl: 'perhaps' is neither");
-        wrong(Map.of("hosts", "a", "use_ssl", true, "verify", false), "verify: false needs cacert");
+                "cacert: /nowhere/ca.pem does not exist or is not readable");
+        wrong(
+                Map.of("hosts", "a", "use_ssl", "perhaps"),
+                "use_ssl: 'perhaps' is not a valid boolean");
+        wrong(
+                Map.of("hosts", "a", "use_ssl", true, "verify", false),
+                "verify: false requires cacert");
         assertThat(of(Map.of("hosts", "a", "use_ssl", "off", "verify", false)).tls()).isNull();
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Consul.
+/// A real Consul server process.
 public final class ConsulServer extends ServerProcess {
 
     private final String settings;
@@ -22,15 +22,15 @@ public final class ConsulServer extends ServerProcess {
         this.ports = ports;
     }
 
-    /// A server by itself, that allows sessions of one second.
+    /// Creates a single server that allows one-second sessions.
     public static ConsulServer single(Path folder) throws IOException {
         return single(folder, "session_ttl_min = \"1s\"\n", false);
     }
 
-    /// A server by itself.
+    /// Creates a single server.
     ///
-    /// @param settings more of them, as HCL
-    /// @param tls whether it listens for encrypted connections, too
+    /// @param settings additional settings in HCL
+    /// @param tls whether it also listens for TLS connections
     public static ConsulServer single(Path folder, String settings, boolean tls)
             throws IOException {
         Files.createDirectories(folder.resolve("data"));
@@ -45,7 +45,7 @@ public final class ConsulServer extends ServerProcess {
         return new ConsulServer(folder, bootstrap + settings, ports);
     }
 
-    /// Three that form a cluster.
+    /// Creates a cluster of three servers.
     public static List<ConsulServer> three(Path folder) throws IOException {
         List<Ports> all = new ArrayList<>();
         StringBuilder others = new StringBuilder();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// etcd, with both versions of its interface.
+/// A real etcd server process with the v2 and v3 APIs.
 public final class EtcdServer extends ServerProcess {
 
     private final String name;
@@ -25,14 +25,14 @@ public final class EtcdServer extends ServerProcess {
         this.cluster = name + "=" + peerUrl();
     }
 
-    /// A server by itself.
+    /// Creates a single server.
     ///
-    /// @param more arguments
+    /// @param more additional command-line arguments
     public static EtcdServer single(Path folder, String... more) throws IOException {
         return new EtcdServer(folder, "etcd", List.of(more));
     }
 
-    /// Three that form a cluster.
+    /// Creates a cluster of three servers.
     public static List<EtcdServer> three(Path folder) throws IOException {
         List<EtcdServer> servers = new ArrayList<>();
         for (String name : List.of("one", "two", "three")) {
@@ -116,7 +116,7 @@ public final class EtcdServer extends ServerProcess {
         }
     }
 
-    /// Runs the servers' own tool; only on servers without TLS, and before users are asked for.
+    /// Runs `etcdctl`. Works only without TLS and before authentication is enabled.
     public void control(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program("etcd", "etcdctl").toString()));
         command.add("--endpoints=127.0.0.1:" + clientPort);

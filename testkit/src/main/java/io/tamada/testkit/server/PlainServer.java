@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// A PostgreSQL server that runs without an agent. Its superuser is `postgres`, whom the socket in
-/// the same folder lets in.
+/// A PostgreSQL server without an agent. The superuser `postgres` can connect through the socket in
+/// the server's directory.
 public final class PlainServer implements AutoCloseable {
 
     final Path folder;
@@ -25,6 +25,8 @@ public final class PlainServer implements AutoCloseable {
         this.port = port;
     }
 
+    /// Initializes and starts a server.
+    ///
     /// @param configuration lines for `postgresql.conf`
     public static PlainServer start(Path folder, int port, String configuration)
             throws IOException, InterruptedException {
@@ -45,7 +47,8 @@ public final class PlainServer implements AutoCloseable {
         return server;
     }
 
-    /// The directory of PostgreSQL's programs, of which only some may have links elsewhere.
+    /// Returns the real directory of the PostgreSQL binaries, since the `PATH` may contain links to
+    /// only some of them.
     public static Path programs() throws IOException {
         for (String each : System.getenv("PATH").split(":", -1)) {
             Path program = Path.of(each, "initdb");
@@ -74,7 +77,7 @@ public final class PlainServer implements AutoCloseable {
                         .start();
         int code = process.waitFor();
         String text = Files.readString(said, StandardCharsets.UTF_8).strip();
-        assertThat(code).as(name + " said " + text).isZero();
+        assertThat(code).as(name + " printed " + text).isZero();
         return text;
     }
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/// A real server, as a process of its own: it can be frozen, killed and started again with its
-/// data. It ends with this one at the latest.
+/// A real server in its own process. It can be frozen, killed and restarted with its data, and is
+/// stopped when this JVM exits.
 public abstract class ServerProcess implements AutoCloseable {
 
     private static final int CONNECT_MILLIS = 1000;
@@ -29,23 +29,23 @@ public abstract class ServerProcess implements AutoCloseable {
     private final Path folder;
     private @Nullable Process process;
 
-    /// @param folder for its log and its data
+    /// @param folder the directory for its log and data
     ServerProcess(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
     }
 
-    /// Where it answers clients, on the loopback address.
+    /// Returns the client port on the loopback address.
     public abstract int port();
 
-    /// Whether the others of its cluster follow it.
+    /// Whether this server is the leader of its cluster.
     public abstract boolean leads();
 
     abstract List<String> command() throws IOException;
 
-    /// Whether it answers clients.
+    /// Whether the server responds to clients.
     abstract boolean serves() throws IOException;
 
-    /// Starts it, for the first time or again, and returns at once.
+    /// Starts or restarts the server, without waiting for it.
     public ServerProcess start() {
         try {
             Process started =
@@ -61,14 +61,14 @@ public abstract class ServerProcess implements AutoCloseable {
         }
     }
 
-    /// Waits until it answers clients.
+    /// Waits until the server responds to clients.
     ///
-    /// @throws AssertionError when it has ended instead, with its log
+    /// @throws AssertionError if it exits instead; the message includes its log
     public ServerProcess serving() {
         Process running = Objects.requireNonNull(process);
-        Eventually.await("the server serves", () -> !running.isAlive() || serves());
+        Eventually.await("the server is ready", () -> !running.isAlive() || serves());
         if (!running.isAlive()) {
-            throw new AssertionError("the server has ended: " + said());
+            throw new AssertionError("the server exited: " + said());
         }
         return this;
     }
@@ -89,7 +89,7 @@ public abstract class ServerProcess implements AutoCloseable {
         }
     }
 
-    /// Stops it as it is, or lets it go on.
+    /// Suspends or resumes the server.
     public void freeze(boolean frozen) {
         Process running = process;
         if (running != null && running.isAlive()) {
@@ -101,7 +101,7 @@ public abstract class ServerProcess implements AutoCloseable {
         }
     }
 
-    /// As when its machine loses its power.
+    /// Kills the server, as a power failure would.
     public void kill() {
         Process running = process;
         if (running != null) {
@@ -114,7 +114,7 @@ public abstract class ServerProcess implements AutoCloseable {
         kill();
     }
 
-    /// Sends a line, and returns what comes back until the server hangs up.
+    /// Sends a line, and returns everything received until the server closes the connection.
     final String ask(String line) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(
@@ -127,17 +127,17 @@ public abstract class ServerProcess implements AutoCloseable {
         }
     }
 
-    /// The body of what it answers by HTTP, whatever the status; empty for none.
+    /// Returns the body of an HTTP GET response, regardless of its status; empty if there is none.
     public final String get(String path) throws IOException {
         String answer = ask("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n");
         int end = answer.indexOf("\r\n\r\n");
         return end < 0 ? "" : answer.substring(end + 4);
     }
 
-    /// A program, of the servers unpacked for the tests or of the machine; where there is none the
-    /// test is skipped, saying so.
+    /// Finds an executable among the servers unpacked for the tests, or on the host. Skips the test
+    /// with a message if there is none.
     ///
-    /// @param server the name of what `dev/servers/install` takes
+    /// @param server the name to pass to `dev/servers/install`
     static Path program(String server, String name) {
         String unpacked = System.getenv("TAMADA_SERVERS");
         Stream<Path> folders =
@@ -149,7 +149,7 @@ public abstract class ServerProcess implements AutoCloseable {
         Optional<Path> found =
                 folders.map(folder -> folder.resolve(name)).filter(Files::isExecutable).findFirst();
         Assumptions.assumeTrue(
-                found.isPresent(), name + " is not on this machine: dev/servers/install " + server);
+                found.isPresent(), name + " is not installed; run dev/servers/install " + server);
         return found.orElseThrow();
     }
 }

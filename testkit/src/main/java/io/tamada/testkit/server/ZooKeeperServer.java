@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// ZooKeeper, of the library on the class path: its `zookeeper`, with `metrics-core` and
-/// `snappy-java`.
+/// A real ZooKeeper server process, run from the class path. It needs `zookeeper`, `metrics-core`
+/// and `snappy-java`.
 public final class ZooKeeperServer extends ServerProcess {
 
     private final int port;
@@ -20,13 +20,15 @@ public final class ZooKeeperServer extends ServerProcess {
         this.jvm = jvm;
     }
 
-    /// A server by itself, with ticks of half a second.
+    /// Creates a single server with a tick time of half a second.
     public static ZooKeeperServer single(Path folder) throws IOException {
         return single(folder, List.of(), "");
     }
 
-    /// @param jvm options
-    /// @param more settings
+    /// Creates a single server.
+    ///
+    /// @param jvm JVM options
+    /// @param more additional settings
     public static ZooKeeperServer single(Path folder, List<String> jvm, String more)
             throws IOException {
         int port = FreePorts.next();
@@ -34,7 +36,7 @@ public final class ZooKeeperServer extends ServerProcess {
                 folder, port, jvm, "clientPort=" + port + "\nclientPortAddress=127.0.0.1\n" + more);
     }
 
-    /// A server whose settings say where it listens.
+    /// Creates a server whose settings define its listen address.
     public static ZooKeeperServer configured(
             Path folder, int port, List<String> jvm, String settings) throws IOException {
         Files.createDirectories(folder.resolve("data"));
@@ -56,7 +58,7 @@ public final class ZooKeeperServer extends ServerProcess {
         return new ZooKeeperServer(folder, port, jvm);
     }
 
-    /// The servers of an ensemble, none of them started.
+    /// Creates the servers of an ensemble, without starting them.
     public static List<ZooKeeperServer> ensemble(Path folder, int size) throws IOException {
         StringBuilder peers = new StringBuilder();
         List<Integer> ports = new ArrayList<>();

@@ -1,4 +1,4 @@
-/// Real servers of stores, for tests.
+/// Real DCS and PostgreSQL server processes for tests.
 @NullMarked
 package io.tamada.testkit.server;
 

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft.log;
 
 import java.io.IOException;
 
-/// The log on disk is damaged where a crash cannot have damaged it: acknowledged entries may be
+/// Thrown when the log on disk has damage that a crash cannot explain. Acknowledged entries may be
 /// lost.
 public final class CorruptLogException extends IOException {
 

@@ -11,15 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// One file of the log: a header, then records with consecutive indexes.
+/// One file of the log: a header, followed by records with consecutive indexes.
 ///
-/// Header: magic, format, whether it continues the segment before it or starts the log anew, first
+/// Header: magic, format, whether it continues the previous segment or restarts the log, first
 /// index, CRC. Record: length, CRC, index, flag, body. The flag marks the first record of a batch
-/// that was written and synced as one; so a damaged record that is followed by a later batch cannot
-/// be the torn end of a write.
+/// that was written and synced together. A damaged record followed by a later batch therefore
+/// cannot be a torn write.
 ///
-/// [RandomAccessFile] and not a channel, because an interrupt would close a channel under
-/// everybody's feet.
+/// Uses [RandomAccessFile], because an interrupt would close a channel for all threads.
 final class Segment implements Closeable {
 
     private static final int MAGIC = 0x54524c31;
@@ -44,7 +43,7 @@ final class Segment implements Closeable {
         this.continues = continues;
     }
 
-    /// Creates an empty segment and makes sure that its header is on disk.
+    /// Creates an empty segment and syncs its header.
     static Segment create(Path path, long firstIndex, boolean continues) throws IOException {
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
         ByteBuffer header =
@@ -60,9 +59,9 @@ final class Segment implements Closeable {
         return new Segment(path, file, firstIndex, continues);
     }
 
-    /// Opens a segment and cuts a torn end off if it is the last one.
+    /// Opens a segment. If it is the last one, truncates a torn write at its end.
     ///
-    /// @throws CorruptLogException when records are damaged that were synced before others
+    /// @throws CorruptLogException if records are damaged that were synced before later ones
     static Segment open(Path path, boolean last) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -70,8 +69,7 @@ final class Segment implements Closeable {
                 || in.getInt() != MAGIC
                 || in.get() != FORMAT
                 || crc(bytes, 0, HEADER - 4) != in.getInt(HEADER - 4)) {
-            throw new CorruptLogException(
-                    path + " is not a segment of the log, or its header is damaged");
+            throw new CorruptLogException(path + " is not a log segment, or its header is damaged");
         }
         boolean continues = in.get() == 1;
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
@@ -107,13 +105,13 @@ final class Segment implements Closeable {
                             + end
                             + " of "
                             + path
-                            + ", in the midst of entries that were safely written");
+                            + ", within entries that were already synced to disk");
         }
         file.setLength(end);
         file.getFD().sync();
     }
 
-    /// The length of a sound record at an offset, else 0.
+    /// Returns the length of the valid record at an offset, or 0 if there is none.
     private static int recordAt(byte[] bytes, int offset, long index) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.limit() - offset < RECORD_HEAD) {
@@ -182,8 +180,8 @@ final class Segment implements Closeable {
         }
     }
 
-    /// Returns when all is on disk. What the disk refused is cut off: the system may go on showing
-    /// it to who opens the file again.
+    /// Syncs the file. On failure, truncates the unsynced data, because the page cache could still
+    /// return it after the file is reopened.
     void sync() throws IOException {
         try {
             file.getFD().sync();
@@ -198,7 +196,7 @@ final class Segment implements Closeable {
         }
     }
 
-    /// The body of an entry that is here.
+    /// Returns the body of an entry in this segment.
     byte[] read(long index) throws IOException {
         // The length in the file may have been damaged since it was scanned.
         int position = (int) (index - firstIndex);
@@ -216,7 +214,7 @@ final class Segment implements Closeable {
         return Arrays.copyOfRange(record, RECORD_HEAD, record.length);
     }
 
-    /// Drops the entries after `lastKept`, for good when it returns.
+    /// Durably removes the entries after `lastKept`.
     void truncateAfter(long lastKept) throws IOException {
         int keep = (int) Math.max(0, lastKept - firstIndex + 1);
         if (keep < count) {
@@ -236,7 +234,7 @@ final class Segment implements Closeable {
         return firstIndex;
     }
 
-    /// The last index in it; the one before its first when it is empty.
+    /// Returns the last index; for an empty segment, the index before its first.
     long lastIndex() {
         return firstIndex + count - 1;
     }

@@ -11,27 +11,27 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// The folder of segments that together are the log. Not thread-safe.
+/// The directory of segments that form the log. Not thread-safe.
 ///
-/// Segments are named after their first index. All but the first continue the one before; one that
-/// starts the log anew (after a snapshot came from elsewhere) makes all before it meaningless, and
-/// they are deleted when it is found.
+/// Segments are named after their first index, and each continues the previous one. A segment that
+/// restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are
+/// deleted when it is found.
 final class SegmentFiles {
 
     private static final String SUFFIX = ".log";
 
-    private final Path folder;
+    private final Path directory;
     private final int segmentBytes;
     private final List<Segment> segments = new ArrayList<>();
     private long firstIndex = 1;
 
-    SegmentFiles(Path folder, int segmentBytes) {
-        this.folder = folder;
+    SegmentFiles(Path directory, int segmentBytes) {
+        this.directory = directory;
         this.segmentBytes = segmentBytes;
     }
 
     void open() throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         NavigableMap<Long, Path> found = found();
         dropUnwrittenTail(found);
         try {
@@ -51,12 +51,12 @@ final class SegmentFiles {
 
     private NavigableMap<Long, Path> found() throws IOException {
         NavigableMap<Long, Path> found = new TreeMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 String number = name.substring(0, name.length() - SUFFIX.length());
                 if (!number.matches("00[0-9]{18}")) {
-                    throw new CorruptLogException(file + " does not belong here");
+                    throw new CorruptLogException(file + " is not a valid log segment name");
                 }
                 found.put(Long.parseLong(number), file);
             }
@@ -74,7 +74,10 @@ final class SegmentFiles {
         segments.add(segment);
         if (segment.firstIndex() != named) {
             throw new CorruptLogException(
-                    segment.path() + " holds entries from " + segment.firstIndex() + " on");
+                    segment.path()
+                            + " starts at entry "
+                            + segment.firstIndex()
+                            + ", which does not match its name");
         }
         if (!segment.continues()) {
             while (segments.size() > 1) {
@@ -87,7 +90,7 @@ final class SegmentFiles {
                             + (named - 1)
                             + ": a segment before "
                             + segment.path()
-                            + " is missing or cut short");
+                            + " is missing or truncated");
         }
     }
 
@@ -95,7 +98,7 @@ final class SegmentFiles {
         return firstIndex;
     }
 
-    /// The last index there is; the one before the first when there is none.
+    /// Returns the last index; for an empty log, the index before the first.
     long lastIndex() {
         return segments.isEmpty() ? firstIndex - 1 : segments.getLast().lastIndex();
     }
@@ -133,8 +136,8 @@ final class SegmentFiles {
         }
     }
 
-    /// Forgets the entries before an index. Whole segments are deleted; so after a restart some are
-    /// seen again, which does no harm.
+    /// Discards the entries before an index. Only whole segments are deleted, so some entries
+    /// reappear after a restart, which is harmless.
     void truncateBefore(long firstKept) throws IOException {
         if (firstKept > lastIndex() + 1 || (firstKept > lastIndex() && !isEmpty())) {
             startAnew(firstKept);
@@ -146,7 +149,7 @@ final class SegmentFiles {
         firstIndex = Math.max(firstIndex, firstKept);
     }
 
-    /// Forgets the entries after an index, from the last segment backwards, so that there is never
+    /// Discards the entries after an index, from the last segment backwards, so that there is never
     /// a gap.
     void truncateAfter(long lastKept) throws IOException {
         while (segments.size() > 1 && segments.getLast().firstIndex() > lastKept) {
@@ -157,9 +160,9 @@ final class SegmentFiles {
         }
     }
 
-    /// Forgets everything; the next entry has this index.
+    /// Discards all entries. The next entry has this index.
     void startAnew(long nextIndex) throws IOException {
-        // An empty segment of that very name may be there: it is written over.
+        // An empty segment with the same name may exist, and is overwritten.
         if (!segments.isEmpty() && segments.getLast().firstIndex() >= nextIndex) {
             truncateAfter(nextIndex - 1);
         }
@@ -171,23 +174,23 @@ final class SegmentFiles {
     }
 
     private void create(long index, boolean continues) throws IOException {
-        Path path = folder.resolve(String.format("%020d", index) + SUFFIX);
+        Path path = directory.resolve(String.format("%020d", index) + SUFFIX);
         if (!segments.isEmpty() && segments.getLast().path().equals(path)) {
             segments.removeLast().close();
         }
         segments.add(Segment.create(path, index, continues));
-        syncFolder();
+        syncDirectory();
     }
 
     private void deleteSegment(int at) throws IOException {
         Segment segment = segments.remove(at);
         segment.close();
         Files.deleteIfExists(segment.path());
-        syncFolder();
+        syncDirectory();
     }
 
-    private void syncFolder() throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+    private void syncDirectory() throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

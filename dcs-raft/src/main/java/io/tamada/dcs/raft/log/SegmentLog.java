@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The consensus library's log in segment files.
+/// Stores the consensus library's log in segment files.
 ///
-/// What an append acknowledged is on disk: each batch is written and synced before the call
-/// returns. A failed write makes the library stop the node, which is right: what is on disk then is
-/// known only after opening it again.
+/// Acknowledged appends are durable: each batch is written and synced before the call returns. A
+/// failed write makes the library stop the node. That is intended, because the state on disk is
+/// unknown until the log is reopened.
 public final class SegmentLog implements LogStorage {
 
     private static final System.Logger LOG = System.getLogger(SegmentLog.class.getName());
@@ -32,21 +32,21 @@ public final class SegmentLog implements LogStorage {
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
 
-    /// Hears of entries that came in, before they are written.
+    /// Is notified of received entries before they are written.
     public interface Appending {
         void received(long firstIndex, int count);
     }
 
-    public SegmentLog(Path folder, int segmentBytes, Appending appending) {
+    public SegmentLog(Path directory, int segmentBytes, Appending appending) {
         this.appending = appending;
-        files = new SegmentFiles(folder, segmentBytes);
+        files = new SegmentFiles(directory, segmentBytes);
     }
 
-    /// Reads all of a log that nobody has open.
+    /// Verifies a whole log, which must not be open.
     ///
-    /// @throws CorruptLogException when entries are damaged that were safely written
-    public static void check(Path folder) throws IOException {
-        SegmentFiles files = new SegmentFiles(folder, 0);
+    /// @throws CorruptLogException if synced entries are damaged
+    public static void check(Path directory) throws IOException {
+        SegmentFiles files = new SegmentFiles(directory, 0);
         files.open();
         files.close();
     }
@@ -58,8 +58,8 @@ public final class SegmentLog implements LogStorage {
             decoder = options.getLogEntryCodecFactory().decoder();
             try {
                 files.open();
-                // A process that was killed may have left entries in the system's memory only. They
-                // count as ours from now on.
+                // A killed process may have left entries only in the page cache. Sync them before
+                // relying on them.
                 files.sync();
                 for (long index = files.firstIndex(); index <= files.lastIndex(); index++) {
                     learnMembers(options.getConfigurationManager(), entry(index));
@@ -86,8 +86,7 @@ public final class SegmentLog implements LogStorage {
     private LogEntry entry(long index) throws IOException {
         LogEntry entry = decoder == null ? null : decoder.decode(files.read(index));
         if (entry == null) {
-            throw new CorruptLogException(
-                    "entry " + index + " is in a format that this program does not know");
+            throw new CorruptLogException("entry " + index + " has an unsupported format");
         }
         return entry;
     }
@@ -106,7 +105,7 @@ public final class SegmentLog implements LogStorage {
         }
     }
 
-    /// Zero when there is none, as the library expects it.
+    /// Returns zero for an empty log, as the library expects.
     @Override
     public long getLastLogIndex() {
         synchronized (lock) {
@@ -123,7 +122,7 @@ public final class SegmentLog implements LogStorage {
             try {
                 return entry(index);
             } catch (IOException e) {
-                LOG.log(System.Logger.Level.ERROR, "the log cannot be read: " + e.getMessage());
+                LOG.log(System.Logger.Level.ERROR, "cannot read the Raft log: " + e.getMessage());
                 return null;
             }
         }
@@ -162,17 +161,17 @@ public final class SegmentLog implements LogStorage {
 
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
-        return changed("drop the start of", () -> files.truncateBefore(firstIndexKept));
+        return changed("truncate the start of", () -> files.truncateBefore(firstIndexKept));
     }
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
-        return changed("drop the end of", () -> files.truncateAfter(lastIndexKept));
+        return changed("truncate the end of", () -> files.truncateAfter(lastIndexKept));
     }
 
     @Override
     public boolean reset(long nextLogIndex) {
-        return changed("start anew", () -> files.startAnew(nextLogIndex));
+        return changed("reset", () -> files.startAnew(nextLogIndex));
     }
 
     private boolean changed(String what, Change change) {
@@ -180,12 +179,14 @@ public final class SegmentLog implements LogStorage {
             synchronized (lock) {
                 change.make();
             }
-            // Whoever reads meanwhile holds up the whole node, so it doesn't wait for a slow disk.
-            // All changes come on one thread.
+            // Sync outside the lock: a reader blocked by a slow disk would stall the whole node.
+            // All changes come from one thread.
             files.sync();
             return true;
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.ERROR, "cannot " + what + " the log: " + e.getMessage());
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "cannot " + what + " the Raft log: " + e.getMessage());
             return false;
         }
     }

@@ -1,4 +1,4 @@
-/// The log on disk: segment files that survive a crash at any moment.
+/// The Raft log on disk: crash-safe segment files.
 @NullMarked
 package io.tamada.dcs.raft.log;
 

@@ -1,12 +1,12 @@
 package io.tamada.dcs.raft.machine;
 
-/// What a member asks the group to agree on. Sessions are numbers above zero; zero stands for none.
+/// A command for the Raft group to commit. Session IDs are positive; zero means no session.
 public sealed interface Command {
 
-    /// Writes a key if the condition holds, owned by a session or by nobody.
+    /// Writes a key if the condition holds, with or without an owning session.
     record Put(String key, String value, Condition when, long session) implements Command {}
 
-    /// Deletes a key if the condition holds. What isn't there counts as deleted.
+    /// Deletes a key if the condition holds. Deleting a missing key succeeds.
     record Remove(String key, Condition when) implements Command {}
 
     /// Deletes a key if this session owns it.
@@ -15,19 +15,19 @@ public sealed interface Command {
     /// Deletes every key with this prefix.
     record RemoveAll(String prefix) implements Command {}
 
-    /// Opens a session that lives this long.
+    /// Opens a session with this TTL.
     record OpenSession(long ttlNanos) implements Command {}
 
-    /// Prolongs a session to at least this long from now.
+    /// Renews a session, so that it lasts at least this long from now.
     ///
-    /// @param ownedKey must belong to the session, else the answer says so; empty for no such
-    ///   question
+    /// @param ownedKey a key that the session must own, or the outcome is [Outcome.NotOwner]; empty
+    ///   for no check
     record RenewSession(long session, long ttlNanos, String ownedKey) implements Command {}
 
-    /// Nothing but the time it was stamped with.
+    /// Only advances the log's time to its stamp.
     record Tick() implements Command {}
 
-    /// What must hold of a key.
+    /// A precondition on a key.
     sealed interface Condition {
         record Absent() implements Condition {}
 

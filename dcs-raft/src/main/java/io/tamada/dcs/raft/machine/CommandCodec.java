@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/// Commands and outcomes as bytes. A command in the log is a version byte, the stamp and the
-/// command.
+/// Encodes and decodes commands and outcomes. A log entry consists of a version byte, the stamp and
+/// the command.
 public final class CommandCodec {
 
     private static final int VERSION = 1;
@@ -21,7 +21,7 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /// A log entry as read.
+    /// A decoded log entry.
     public record Stamped(long stamp, Command command) {}
 
     /// Puts version and stamp in front of an encoded command.
@@ -33,10 +33,10 @@ public final class CommandCodec {
                 .flip();
     }
 
-    /// Reads an entry of the log.
+    /// Reads a log entry.
     ///
-    /// @throws IOException when the entry is not of this version: another member runs a newer
-    ///   program
+    /// @throws IOException if the entry has another version, which means that another member runs a
+    ///   newer release
     public static Stamped stamped(ByteBuffer entry) throws IOException {
         byte[] bytes = new byte[entry.remaining()];
         entry.duplicate().get(bytes);
@@ -47,7 +47,7 @@ public final class CommandCodec {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
             throw new IOException(
-                    "a log entry of version " + version + ", which this program does not know");
+                    "unsupported log entry version " + version + "; upgrade this node");
         }
         return new Stamped(in.readLong(), command(in));
     }
@@ -104,8 +104,7 @@ public final class CommandCodec {
             case 6 -> new Command.RenewSession(in.readLong(), in.readLong(), Texts.read(in));
             case 7 -> new Command.Tick();
             default ->
-                    throw new IOException(
-                            "a command of kind " + kind + ", which this program does not know");
+                    throw new IOException("unknown command type " + kind + "; upgrade this node");
         };
     }
 
@@ -126,7 +125,7 @@ public final class CommandCodec {
             case 1 -> new Condition.Absent();
             case 2 -> new Condition.At(in.readLong());
             case 3 -> new Condition.Whatever();
-            default -> throw new IOException("a condition of kind " + kind);
+            default -> throw new IOException("unknown condition type " + kind);
         };
     }
 
@@ -162,7 +161,7 @@ public final class CommandCodec {
             case 3 -> new Outcome.SessionGranted(in.readLong(), in.readLong());
             case 4 -> new Outcome.SessionLost();
             case 5 -> new Outcome.NotOwner(in.readLong(), in.readLong());
-            default -> throw new IOException("an outcome of kind " + kind);
+            default -> throw new IOException("unknown outcome type " + kind);
         };
     }
 
@@ -173,7 +172,7 @@ public final class CommandCodec {
 
     /// Reads a value from bytes.
     ///
-    /// @param what for the message when the bytes end too early
+    /// @param what names the value in the error message for truncated input
     public static <T> T read(String what, byte[] bytes, Reader<T> reader) throws IOException {
         try {
             return reader.read(new DataInputStream(new ByteArrayInputStream(bytes)));
@@ -182,7 +181,7 @@ public final class CommandCodec {
         }
     }
 
-    /// Something that writes itself.
+    /// Writes a value to a stream.
     public interface Body {
         void write(DataOutput out) throws IOException;
     }
@@ -193,7 +192,7 @@ public final class CommandCodec {
         try {
             body.write(new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory does not fail
+            throw new UncheckedIOException(e); // an in-memory stream cannot fail
         }
         return bytes.toByteArray();
     }

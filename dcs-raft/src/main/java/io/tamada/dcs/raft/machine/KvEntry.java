@@ -1,6 +1,6 @@
 package io.tamada.dcs.raft.machine;
 
-/// A key as the group knows it.
+/// A key in the replicated state.
 ///
-/// @param session the owner; zero for none
+/// @param session the owning session; zero for none
 public record KvEntry(String key, String value, long revision, long session) {}

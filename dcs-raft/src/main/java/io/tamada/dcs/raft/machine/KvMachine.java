@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Keys, sessions and the time of the log. The same commands in the same order give the same state,
-/// byte for byte.
+/// The replicated state machine: keys, sessions and the log's time. The same commands in the same
+/// order produce an identical state.
 ///
-/// It reads no clock: each command carries the stamp that the leader gave it ([LogClock]), the
-/// machine's time is the largest stamp so far, and a session has expired as soon as the machine's
-/// time has reached its end. So whether a session lived when a command was applied is decided once,
-/// for all members and all replays.
+/// It reads no clock. Each command carries a stamp from the leader ([LogClock]), the machine's time
+/// is the largest stamp so far, and a session expires when that time reaches its end. Whether a
+/// session was alive for a command is therefore the same on all nodes and in all replays.
 ///
 /// Not thread-safe.
 public final class KvMachine {
@@ -28,10 +27,9 @@ public final class KvMachine {
     private long revision;
     private long lastSession;
 
-    /// What came of a command.
+    /// The result of a command.
     ///
-    /// @param changed the keys that were written or deleted, including those that went with a
-    ///   session
+    /// @param changed the keys that were written or deleted, including those of expired sessions
     public record Step(Outcome outcome, List<String> changed) {
         public Step {
             changed = List.copyOf(changed);
@@ -43,13 +41,13 @@ public final class KvMachine {
         return time;
     }
 
-    /// Counts every change of a key; never goes back.
+    /// Returns the revision, which increases with every change of a key.
     public long revision() {
         return revision;
     }
 
-    /// The machine time at which the next session ends, if nobody prolongs it; [Long#MAX_VALUE]
-    /// when there is none.
+    /// Returns the machine time of the next session expiry; [Long#MAX_VALUE] if there is no
+    /// session.
     public long nextExpiry() {
         return sessionEnds.values().stream()
                 .mapToLong(Long::longValue)
@@ -69,8 +67,8 @@ public final class KvMachine {
         return found;
     }
 
-    /// Applies a command that the leader stamped with `stamp`. First time moves on and takes
-    /// expired sessions along.
+    /// Applies a command that the leader stamped with `stamp`. First advances the time and removes
+    /// expired sessions.
     public Step apply(long stamp, Command command) {
         List<String> changed = new ArrayList<>();
         time = Math.max(time, stamp);
@@ -130,7 +128,9 @@ public final class KvMachine {
         KvEntry present = keys.get(remove.key());
         if (present == null || present.session() != remove.session()) {
             return new Outcome.Refused(
-                    present == null ? "the key is gone" : "the key belongs to another session");
+                    present == null
+                            ? "the key no longer exists"
+                            : "the key belongs to another session");
         }
         delete(remove.key(), changed);
         return new Outcome.Applied(revision);
@@ -152,8 +152,8 @@ public final class KvMachine {
         if (end == null) {
             return new Outcome.SessionLost();
         }
-        // Never earlier than before: the holder whose answer is lost goes on counting on the end it
-        // knew.
+        // Never shorten a session: if the response is lost, the holder still relies on the previous
+        // expiry.
         sessionEnds.put(renew.session(), Math.max(end, time + renew.ttlNanos()));
         if (!renew.ownedKey().isEmpty()) {
             KvEntry owned = keys.get(renew.ownedKey());
@@ -169,7 +169,7 @@ public final class KvMachine {
             case Condition.Absent _ -> present == null ? null : "the key exists";
             case Condition.At(long revision) ->
                     present == null
-                            ? "the key is gone"
+                            ? "the key no longer exists"
                             : present.revision() == revision
                                     ? null
                                     : "the key is at revision " + present.revision();
@@ -205,12 +205,11 @@ public final class KvMachine {
 
     /// Reads what [#save] wrote.
     ///
-    /// @throws IOException when it is something else
+    /// @throws IOException if the input has another format
     public static KvMachine load(DataInput in) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
-            throw new IOException(
-                    "a snapshot of format " + format + ", which this version does not know");
+            throw new IOException("unsupported snapshot format " + format + "; upgrade this node");
         }
         KvMachine machine = new KvMachine();
         machine.time = in.readLong();

@@ -1,20 +1,20 @@
 package io.tamada.dcs.raft.machine;
 
-/// What the group answered to a [Command].
+/// The result of a committed [Command].
 public sealed interface Outcome {
 
-    /// Done.
+    /// The command was applied.
     ///
-    /// @param revision the revision of the key that was written, or of the state after a deletion
+    /// @param revision the revision of the written key, or of the state after a deletion
     record Applied(long revision) implements Outcome {}
 
     record Refused(String reason) implements Outcome {}
 
-    /// The session lives for at least this long from the moment the command was stamped.
+    /// The session lasts at least this long from when the command was stamped.
     record SessionGranted(long session, long ttlNanos) implements Outcome {}
 
     record SessionLost() implements Outcome {}
 
-    /// The session was prolonged, but the key is not its own.
+    /// The session was renewed but does not own the key.
     record NotOwner(long session, long ttlNanos) implements Outcome {}
 }

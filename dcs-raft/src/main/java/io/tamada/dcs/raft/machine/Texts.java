@@ -5,10 +5,10 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// Text with its length in front, without the 64 KiB limit of [DataOutput#writeUTF].
+/// Reads and writes length-prefixed strings, without the 64 KiB limit of [DataOutput#writeUTF].
 public final class Texts {
 
-    /// No key or value is longer, in bytes.
+    /// The maximum size of a key or value, in bytes.
     public static final int MAX_BYTES = 2 << 20;
 
     private Texts() {}
@@ -21,11 +21,11 @@ public final class Texts {
 
     /// Reads what [#write] wrote.
     ///
-    /// @throws IOException when the length is out of bounds or there is less than it says
+    /// @throws IOException if the length is out of bounds or the input is truncated
     public static String read(DataInput in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("a text of " + length + " bytes");
+            throw new IOException("invalid string length: " + length + " bytes");
         }
         byte[] bytes = new byte[length];
         in.readFully(bytes);

@@ -1,4 +1,4 @@
-/// What the group agrees on: keys, sessions and time, as a pure function of the log.
+/// The replicated state machine: keys, sessions and time, as a pure function of the log.
 @NullMarked
 package io.tamada.dcs.raft.machine;
 

@@ -2,8 +2,8 @@ package io.tamada.dcs.raft.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a member listens. The host is text: an address is looked up at each connect, so that it
-/// may move.
+/// The address of a Raft node. The host name is resolved for each connection, so its IP address may
+/// change.
 public record Address(String host, int port) {
 
     public Address {
@@ -13,9 +13,9 @@ public record Address(String host, int port) {
         }
     }
 
-    /// Reads `host:port` or `[v6]:port`.
+    /// Parses `host:port` or `[v6]:port`.
     ///
-    /// @throws IllegalArgumentException when it is something else
+    /// @throws IllegalArgumentException for any other text
     public static Address parse(String text) {
         Address address = parseOrNull(text.strip());
         if (address == null) {

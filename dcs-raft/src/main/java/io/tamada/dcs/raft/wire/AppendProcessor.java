@@ -9,12 +9,12 @@ import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Hands entries of the leader's log to the node.
+/// Passes the leader's log entries to the node.
 ///
-/// Requests of one connection must come in order. Their answers need not: the library's leader
-/// sorts them. The library's own processor sorts them as well, with a thread for each leader that
-/// it waits for, up to fifteen seconds and under the lock that this thread may need, when the
-/// connection ends.
+/// Requests from one connection must be processed in order. Responses need not be, because the
+/// library's leader sorts them. The library's own processor also sorts them, with one thread per
+/// leader. When a connection ends, it waits up to fifteen seconds for that thread, while it holds a
+/// lock that the thread may need.
 final class AppendProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
     /// @param executor for requests that come without a connection of their own

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks other members, over one connection to each, made when needed. Nothing here blocks.
+/// Sends requests to other nodes, over one connection to each that is opened on demand. No method
+/// blocks.
 public final class Caller implements AutoCloseable {
 
     private static final int WAITING_MAX = 1024;
@@ -22,35 +23,37 @@ public final class Caller implements AutoCloseable {
     private final Network network;
     private final ScheduledExecutorService timer;
     private final int connectMillis;
-    private final long silenceNanos;
+    private final long idleTimeoutNanos;
     private final Map<Address, Channel> channels = new ConcurrentHashMap<>();
     private volatile Consumer<Address> connected = _ -> {};
     private volatile boolean closed;
 
-    /// What becomes of a question. Exactly one of the two is called, once, on any thread.
+    /// Receives the result of a request. Exactly one method is called, once, on any thread.
     public interface Answer {
         void answered(int type, byte[] body);
 
-        /// There is no answer.
+        /// The request failed without a response.
         ///
-        /// @param sent whether the other side may have got it
+        /// @param sent whether the peer may have received it
         void failed(boolean sent, boolean timedOut, String problem);
     }
 
-    /// @param silenceMillis a connection on which a question timed out and nothing came in for so
-    ///   long is given up
+    /// Creates a caller.
+    ///
+    /// @param idleTimeoutMillis a connection is closed if a request times out and no data has
+    ///   arrived for this long
     public Caller(
             Network network,
             ScheduledExecutorService timer,
             int connectMillis,
-            long silenceMillis) {
+            long idleTimeoutMillis) {
         this.network = network;
         this.timer = timer;
         this.connectMillis = connectMillis;
-        this.silenceNanos = TimeUnit.MILLISECONDS.toNanos(silenceMillis);
+        this.idleTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(idleTimeoutMillis);
     }
 
-    /// Tells of each new connection.
+    /// Sets the listener for new connections.
     public void onConnected(Consumer<Address> listener) {
         connected = listener;
     }
@@ -60,17 +63,17 @@ public final class Caller implements AutoCloseable {
         return channel != null && channel.isOpen();
     }
 
-    /// Begins to connect, unless there is a connection.
+    /// Starts connecting, unless a connection exists.
     public void connect(Address to) {
         channel(to).connect();
     }
 
-    /// Sends a question; waits for the connection first if need be.
+    /// Sends a request, or queues it until the connection is established.
     public void call(Address to, int type, byte[] body, long timeoutMillis, Answer answer) {
         channel(to).send(new Call(type, body, answer), timeoutMillis);
     }
 
-    /// Closes the connection: what is on its way fails.
+    /// Closes the connection. Pending requests fail.
     public void disconnect(Address to) {
         Channel channel = channels.get(to);
         if (channel != null) {
@@ -82,7 +85,7 @@ public final class Caller implements AutoCloseable {
         return channels.computeIfAbsent(to, Channel::new);
     }
 
-    /// Whether nothing can be asked any more.
+    /// Whether this caller is closed.
     public boolean isClosed() {
         return closed;
     }
@@ -118,7 +121,7 @@ public final class Caller implements AutoCloseable {
         }
     }
 
-    /// What was asked on one connection and is not answered yet. Guarded by the channel.
+    /// The pending requests of one connection. Guarded by the channel.
     private static final class Conversation {
         final Link link;
         final Map<Long, Call> sent = new HashMap<>();
@@ -167,10 +170,10 @@ public final class Caller implements AutoCloseable {
             long id = ++lastId;
             if (current != null && current.link.isOpen()) {
                 if (!current.ask(id, call)) {
-                    return to + " does not keep up";
+                    return to + " is not keeping up with requests";
                 }
             } else if (waiting.size() >= WAITING_MAX) {
-                return "too many calls wait for " + to;
+                return "too many requests are waiting for " + to;
             } else {
                 waiting.put(id, call);
                 connect();
@@ -190,14 +193,14 @@ public final class Caller implements AutoCloseable {
                     if (call == null && where != null) {
                         call = where.sent.remove(id);
                         sent = call != null;
-                        if (sent && where.link.silentNanos() > silenceNanos) {
+                        if (sent && where.link.idleNanos() > idleTimeoutNanos) {
                             where.link.close();
                         }
                     }
                 }
             }
             if (call != null) {
-                call.answer.failed(sent, true, "no answer from " + to + " in time");
+                call.answer.failed(sent, true, "request to " + to + " timed out");
             }
         }
 
@@ -211,7 +214,8 @@ public final class Caller implements AutoCloseable {
         private void establish() {
             try {
                 List<Call> overdue = adopt(network.connect(to, connectMillis));
-                overdue.forEach(call -> call.failed(false, to + " does not keep up"));
+                overdue.forEach(
+                        call -> call.failed(false, to + " is not keeping up with requests"));
                 if (!closed) {
                     connected.accept(to);
                 }
@@ -264,7 +268,7 @@ public final class Caller implements AutoCloseable {
 
         private void answered(Conversation where, Frame frame) throws IOException {
             if (frame.request()) {
-                throw new IOException("a question on a connection for answers");
+                throw new IOException("received a request where a response was expected");
             }
             Call call;
             synchronized (this) {

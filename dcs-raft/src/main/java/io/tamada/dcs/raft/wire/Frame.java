@@ -4,17 +4,17 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One message of a connection.
+/// One message on a connection.
 ///
-/// @param request else the answer to the request of this number
-/// @param id numbered by who asks
-/// @param type which message the body is, see [Messages]
+/// @param request false for the response to the request with this ID
+/// @param id assigned by the sender of the request
+/// @param type the message type of the body; see [Messages]
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Frame(boolean request, long id, int type, byte[] body) {
 
     static final int HEAD = 1 + 8 + 1;
 
-    /// No frame is larger, in bytes; a batch of log entries is at most a quarter of it.
+    /// The maximum frame size in bytes. A batch of log entries is at most a quarter of it.
     static final int MAX = 8 << 20;
 
     byte[] bytes() {
@@ -26,11 +26,11 @@ record Frame(boolean request, long id, int type, byte[] body) {
                 .array();
     }
 
-    /// Reads the next frame of a connection: its length, and its sealed bytes.
+    /// Reads the next frame of a connection: its length and its encrypted bytes.
     static Frame read(DataInput in, FrameCipher opening) throws IOException {
         int length = in.readInt();
         if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {
-            throw new IOException("a frame of " + length + " bytes");
+            throw new IOException("invalid frame length: " + length + " bytes");
         }
         byte[] sealed = new byte[length];
         in.readFully(sealed);
@@ -39,7 +39,7 @@ record Frame(boolean request, long id, int type, byte[] body) {
 
     static Frame of(byte[] bytes) throws IOException {
         if (bytes.length < HEAD) {
-            throw new IOException("a frame of " + bytes.length + " bytes");
+            throw new IOException("invalid frame length: " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         boolean request = in.get() == 1;

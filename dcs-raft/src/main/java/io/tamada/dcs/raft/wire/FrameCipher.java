@@ -7,10 +7,10 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Seals or opens the frames of one direction of one connection (AES-256-GCM).
+/// Encrypts or decrypts the frames in one direction of one connection (AES-256-GCM).
 ///
-/// The number of the frame is the nonce and is never sent: a frame that was repeated, left out or
-/// moved does not open. One thread at a time.
+/// The frame number is the nonce and is never sent, so a replayed, dropped or reordered frame fails
+/// authentication. Not thread-safe.
 final class FrameCipher {
 
     static final int TAG = 16;
@@ -26,7 +26,7 @@ final class FrameCipher {
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM", e);
+            throw new IllegalStateException("AES-GCM is not available in this Java runtime", e);
         }
     }
 
@@ -38,14 +38,14 @@ final class FrameCipher {
         return new FrameCipher(Cipher.DECRYPT_MODE, key);
     }
 
-    /// @throws IOException when the frame was not made by the other side as the next one
+    /// @throws IOException if the frame is not the peer's authentic next frame
     byte[] next(byte[] frame) throws IOException {
         byte[] nonce = ByteBuffer.allocate(12).putLong(4, number++).array();
         try {
             cipher.init(mode, key, new GCMParameterSpec(TAG * 8, nonce));
             return cipher.doFinal(frame);
         } catch (GeneralSecurityException e) {
-            throw new IOException("a frame was changed on its way", e);
+            throw new IOException("frame authentication failed", e);
         }
     }
 }

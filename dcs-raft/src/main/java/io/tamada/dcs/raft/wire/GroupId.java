@@ -4,10 +4,11 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Tells a group from an earlier one that had the same addresses and password.
+/// Distinguishes a Raft group from an earlier one with the same addresses and password.
 public record GroupId(long value) {
 
-    /// Of a client, of a node that has not learned its group's ID yet, and of an older version.
+    /// The ID presented by a client, by a node that does not know its group's ID yet, and by older
+    /// versions.
     public static final GroupId NONE = new GroupId(0);
 
     public static GroupId random() {

@@ -9,10 +9,10 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// What all members of a group know: the key that the password is stretched into.
+/// The key shared by all nodes of a group, derived from the password.
 ///
-/// Without a password the key is a constant that everybody can know: the same protocol runs and
-/// protects nothing.
+/// Without a password the key is a public constant. The protocol is the same, but provides no
+/// protection.
 public final class GroupSecret {
 
     private static final byte[] SALT = "tamada raft group 1".getBytes(StandardCharsets.UTF_8);
@@ -35,14 +35,13 @@ public final class GroupSecret {
                             .generateSecret(spec)
                             .getEncoded());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no PBKDF2", e);
+            throw new IllegalStateException("PBKDF2 is not available in this Java runtime", e);
         } finally {
             spec.clearPassword();
         }
     }
 
-    /// 32 bytes that only members can compute: for a purpose, bound to the two random numbers of a
-    /// connection.
+    /// Derives 32 secret bytes for a purpose, bound to the two nonces of a connection.
     byte[] derive(String purpose, byte[] clientNonce, byte[] serverNonce) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -52,7 +51,7 @@ public final class GroupSecret {
             mac.update(clientNonce);
             return mac.doFinal(serverNonce);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no HMAC", e);
+            throw new IllegalStateException("HMAC is not available in this Java runtime", e);
         }
     }
 

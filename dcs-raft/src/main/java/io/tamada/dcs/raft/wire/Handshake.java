@@ -9,15 +9,15 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 
-/// Each side proves that it knows the group's secret, bound to a random number of the other; then
-/// both have two keys that no other connection has.
+/// Mutual challenge-response authentication with the group's secret. It yields two keys that are
+/// unique to the connection.
 ///
-/// All that is read before the proof has a fixed length: magic and random number, 36 bytes, and the
-/// proof, 32. The side that connects proves first, so that somebody who just knocks gets nothing to
-/// guess passwords with.
+/// All data read before authentication has a fixed length: 36 bytes of magic and nonce, and 32
+/// bytes of proof. The client proves first, so an unauthenticated client receives nothing that
+/// would help to guess the password.
 ///
-/// The random number begins with a marker and the sender's [GroupId]; 16 bytes stay random. The
-/// proofs cover it, and a version without group IDs takes it for random as a whole.
+/// The nonce starts with a marker and the sender's [GroupId]; 16 bytes remain random. The proofs
+/// cover the whole nonce, and a version without group IDs treats all of it as random.
 final class Handshake {
 
     private static final byte[] MAGIC = {'T', 'R', 'F', 1};
@@ -28,15 +28,15 @@ final class Handshake {
 
     private Handshake() {}
 
-    /// The keys of one connection, as one side uses them.
+    /// The keys of one connection, from one side's point of view.
     ///
-    /// @param peerGroup what the other side said of its group
+    /// @param peerGroup the group ID that the peer presented
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Keys(byte[] sending, byte[] receiving, GroupId peerGroup) {}
 
-    /// The side that connects.
+    /// Runs the client side of the handshake.
     ///
-    /// @throws WrongPasswordException when either side does not accept the other
+    /// @throws WrongPasswordException if either side rejects the other
     static Keys connect(InputStream in, OutputStream out, GroupSecret secret, GroupId group)
             throws IOException {
         byte[] mine = hello(out, group);
@@ -46,11 +46,13 @@ final class Handshake {
         out.flush();
         byte[] proof = new byte[PROOF];
         if (data.read() != 1) {
-            throw new WrongPasswordException("it does not accept our password");
+            throw new WrongPasswordException(
+                    "authentication failed: the peer rejected this node's raft.password");
         }
         data.readFully(proof);
         if (!MessageDigest.isEqual(proof, secret.derive("server proof", mine, theirs))) {
-            throw new WrongPasswordException("it does not know our password");
+            throw new WrongPasswordException(
+                    "authentication failed: the peer uses a different raft.password");
         }
         return new Keys(
                 secret.derive("client to server", mine, theirs),
@@ -58,9 +60,9 @@ final class Handshake {
                 groupIn(theirs));
     }
 
-    /// The side that was connected to.
+    /// Runs the server side of the handshake.
     ///
-    /// @throws WrongPasswordException when the other side has proved nothing
+    /// @throws WrongPasswordException if the client fails to authenticate
     static Keys accept(InputStream in, OutputStream out, GroupSecret secret, GroupId group)
             throws IOException {
         DataInputStream data = new DataInputStream(in);
@@ -71,7 +73,8 @@ final class Handshake {
         if (!MessageDigest.isEqual(proof, secret.derive("client proof", theirs, mine))) {
             out.write(0);
             out.flush();
-            throw new WrongPasswordException("it does not know our password");
+            throw new WrongPasswordException(
+                    "authentication failed: the peer uses a different raft.password");
         }
         out.write(1);
         out.write(secret.derive("server proof", theirs, mine));
@@ -101,7 +104,7 @@ final class Handshake {
         byte[] magic = new byte[MAGIC.length];
         in.readFully(magic);
         if (!Arrays.equals(magic, MAGIC)) {
-            throw new WrongPasswordException("it does not speak this protocol");
+            throw new WrongPasswordException("the peer does not use the Tamada Raft protocol");
         }
         byte[] nonce = new byte[NONCE];
         in.readFully(nonce);

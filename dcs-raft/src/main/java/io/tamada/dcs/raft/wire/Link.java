@@ -12,11 +12,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// One authenticated connection: frames out through a bounded queue, frames in to a [Receiver], in
-/// order.
+/// One authenticated connection. Outgoing frames pass through a bounded queue, and incoming frames
+/// go to a [Receiver] in order.
 ///
-/// [#offer] never blocks: who sends may hold locks of the consensus, and the other side may be
-/// frozen.
+/// [#offer] never blocks, because the sender may hold consensus locks and the peer may be frozen.
 final class Link implements Closeable {
 
     private static final int QUEUE_MAX = 4096;
@@ -29,12 +28,12 @@ final class Link implements Closeable {
     private final FrameCipher opening;
     private final FrameCipher sealing;
     private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(QUEUE_MAX);
-    private final InOrder received = new InOrder("raft-link-work");
+    private final SerialExecutor received = new SerialExecutor("raft-link-work");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable Thread writer;
     private volatile long heardNanos = System.nanoTime();
 
-    /// Gets what comes in, on the link's reading thread.
+    /// Receives incoming frames on the link's reader thread.
     interface Receiver {
         void received(Frame frame) throws IOException;
 
@@ -42,7 +41,7 @@ final class Link implements Closeable {
         void closed();
     }
 
-    /// @param plain what `socket` runs over; the same without TLS
+    /// @param plain the TCP socket under `socket`; the same object without TLS
     Link(Socket plain, Socket socket, Handshake.Keys keys) {
         this.plain = plain;
         this.socket = socket;
@@ -53,8 +52,8 @@ final class Link implements Closeable {
     }
 
     void start(Receiver receiver) {
-        // Two small threads that wait inside the kernel: a virtual one takes three more to be
-        // woken.
+        // Use two small platform threads that block in the kernel. Waking a virtual thread involves
+        // three more threads.
         Thread writing = thread("raft-link-writer", this::write);
         writer = writing;
         writing.start();
@@ -67,7 +66,7 @@ final class Link implements Closeable {
 
     /// Queues a frame.
     ///
-    /// @return false when the link is closed, or so far behind that it is given up
+    /// @return false if the link is closed, or was just closed because its queue is full
     boolean offer(Frame frame) {
         if (closed.get()) {
             return false;
@@ -92,7 +91,7 @@ final class Link implements Closeable {
                 }
             }
         } catch (IOException | InterruptedException _) {
-            // The reading side tells who waits.
+            // The reader notifies the waiting callers.
         } finally {
             close();
         }
@@ -107,7 +106,7 @@ final class Link implements Closeable {
                 receiver.received(frame);
             }
         } catch (IOException _) {
-            // A connection that is gone or garbled is closed; both sides know how to begin anew.
+            // Close a lost or corrupt connection. Both sides can reconnect.
         } finally {
             close();
             receiver.closed();
@@ -122,13 +121,13 @@ final class Link implements Closeable {
         return !closed.get();
     }
 
-    /// How long nothing has come in.
-    long silentNanos() {
+    /// Returns the time since the last received frame.
+    long idleNanos() {
         return System.nanoTime() - heardNanos;
     }
 
-    /// For what has to be done in the order in which it came in, and takes a while.
-    InOrder inOrder() {
+    /// Returns the executor for slow work that must keep the order of arrival.
+    SerialExecutor inOrder() {
         return received;
     }
 
@@ -137,14 +136,15 @@ final class Link implements Closeable {
         return name;
     }
 
-    /// Never blocks: a TLS socket would say goodbye first, and wait for a write that hangs.
+    /// Closes the TCP socket, which never blocks. A TLS socket would send close_notify first, and
+    /// wait for a hung write.
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
             try {
                 plain.close();
             } catch (IOException _) {
-                // Nothing can be done about it.
+                // There is no way to recover.
             }
             Thread writing = writer;
             if (writing != null) {

@@ -14,42 +14,43 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Listens for other members and hands their questions to who answers that type.
+/// Accepts connections from other nodes, and dispatches their requests by type.
 public final class Listener implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Listener.class.getName());
 
-    /// So many may be connected without having proved anything yet. Who comes next takes the place
-    /// of the one who has been at it longest: a member needs some milliseconds.
-    private static final int STRANGERS_MAX = 32;
+    /// The maximum number of unauthenticated connections. A new one replaces the oldest, because a
+    /// real node authenticates within milliseconds.
+    private static final int UNAUTHENTICATED_MAX = 32;
 
     private static final Duration LET_GO = Duration.ofSeconds(2);
     private static final int LINKS_MAX = 512;
 
     private final Network network;
     private final ServerSocket server;
-    private final Map<Integer, Answerer> answerers = new ConcurrentHashMap<>();
+    private final Map<Integer, RequestHandler> handlers = new ConcurrentHashMap<>();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
-    private final BlockingQueue<Socket> strangers = new ArrayBlockingQueue<>(STRANGERS_MAX);
+    private final BlockingQueue<Socket> unauthenticated =
+            new ArrayBlockingQueue<>(UNAUTHENTICATED_MAX);
     private final Rejections rejections = new Rejections();
     private volatile @Nullable Thread accepting;
     private volatile boolean closed;
 
-    /// A question that came in.
+    /// A received request.
     ///
-    /// @param link the connection it came on
+    /// @param link the connection on which it arrived
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Question(byte[] body, Link link, long id) {
+    public record IncomingRequest(byte[] body, Link link, long id) {
 
         public void answer(int type, byte[] reply) {
             link.offer(new Frame(false, id, type, reply));
         }
     }
 
-    /// Answers questions of one type. Called on the connection's reading thread, in order: must
-    /// return at once.
-    public interface Answerer {
-        void asked(Question question) throws IOException;
+    /// Handles requests of one type. Called in order on the connection's reader thread; must not
+    /// block.
+    public interface RequestHandler {
+        void asked(IncomingRequest incoming) throws IOException;
     }
 
     private Listener(Network network, ServerSocket server) {
@@ -57,10 +58,10 @@ public final class Listener implements AutoCloseable {
         this.server = server;
     }
 
-    /// Takes the port, and lets nobody in before [#start].
+    /// Binds the port. Connections are not accepted before [#start].
     ///
-    /// @throws IllegalArgumentException when the port is taken or the address is not ours, with
-    ///   what to do
+    /// @throws IllegalArgumentException if the port is in use or the address is not local; the
+    ///   message includes the fix
     public static Listener bind(Network network, Address at) {
         try {
             ServerSocket server = new ServerSocket();
@@ -78,7 +79,7 @@ public final class Listener implements AutoCloseable {
                             + at
                             + " ("
                             + e.getMessage()
-                            + "): stop the program that uses this port, or set raft.bind_addr to a free address of this machine",
+                            + "); stop the process that uses this port, or set raft.bind_addr to a free address on this host",
                     e);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
@@ -86,13 +87,13 @@ public final class Listener implements AutoCloseable {
                             + at
                             + " ("
                             + e.getMessage()
-                            + "): set raft.bind_addr to an address of this machine",
+                            + "); set raft.bind_addr to an address of this host",
                     e);
         }
     }
 
-    public void answer(int type, Answerer answerer) {
-        answerers.put(type, answerer);
+    public void answer(int type, RequestHandler handler) {
+        handlers.put(type, handler);
     }
 
     public void start() {
@@ -105,7 +106,7 @@ public final class Listener implements AutoCloseable {
                 Socket socket = server.accept();
                 if (links.size() < LINKS_MAX) {
                     makeRoomFor(socket);
-                    Thread.ofVirtual().name("raft-handshake").start(() -> welcome(socket));
+                    Thread.ofVirtual().name("raft-handshake").start(() -> authenticate(socket));
                 } else {
                     socket.close();
                 }
@@ -113,7 +114,7 @@ public final class Listener implements AutoCloseable {
                 if (!closed) {
                     LOG.log(
                             System.Logger.Level.WARNING,
-                            "cannot accept a connection: " + e.getMessage());
+                            "raft: cannot accept a connection: " + e.getMessage());
                     pause();
                 }
             }
@@ -121,8 +122,8 @@ public final class Listener implements AutoCloseable {
     }
 
     private void makeRoomFor(Socket socket) {
-        while (!strangers.offer(socket)) {
-            Socket oldest = strangers.poll();
+        while (!unauthenticated.offer(socket)) {
+            Socket oldest = unauthenticated.poll();
             if (oldest != null) {
                 hangUp(oldest);
             }
@@ -133,7 +134,7 @@ public final class Listener implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException _) {
-            // It is gone already.
+            // The socket is already closed.
         }
     }
 
@@ -145,12 +146,12 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    private void welcome(Socket socket) {
+    private void authenticate(Socket socket) {
         Thread limit =
                 Thread.ofVirtual().name("raft-handshake-limit").start(() -> closeLater(socket));
         try {
             Link link = network.accept(socket);
-            strangers.remove(socket);
+            unauthenticated.remove(socket);
             limit.interrupt();
             links.add(link);
             link.start(new Incoming(link));
@@ -158,27 +159,27 @@ public final class Listener implements AutoCloseable {
                 link.close();
             }
         } catch (IOException | RuntimeException e) {
-            turnAway(socket, e);
+            reject(socket, e);
         } finally {
             limit.interrupt();
-            strangers.remove(socket);
+            unauthenticated.remove(socket);
         }
     }
 
-    /// Bounds the whole handshake, however slowly its bytes come.
+    /// Limits the duration of the whole handshake, however slowly the peer sends.
     private static void closeLater(Socket socket) {
         try {
             Thread.sleep(Network.HANDSHAKE_MILLIS);
             socket.close();
         } catch (InterruptedException | IOException _) {
-            // The handshake is over, or the connection gone.
+            // The handshake has finished, or the connection is closed.
         }
     }
 
-    private void turnAway(Socket socket, Exception why) {
-        // A port check connects and hangs up, which TLS reports as a failed handshake.
+    private void reject(Socket socket, Exception why) {
+        // A port check connects and disconnects, which TLS reports as a failed handshake.
         if (!(why.getCause() instanceof EOFException)) {
-            rejections.log("turned away " + socket.getRemoteSocketAddress(), why);
+            rejections.log("rejected a connection from " + socket.getRemoteSocketAddress(), why);
         }
         hangUp(socket);
     }
@@ -192,11 +193,11 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public void received(Frame frame) throws IOException {
-            Answerer answerer = answerers.get(frame.type());
-            if (!frame.request() || answerer == null) {
-                throw new IOException("a question of type " + frame.type());
+            RequestHandler handler = handlers.get(frame.type());
+            if (!frame.request() || handler == null) {
+                throw new IOException("unexpected frame of type " + frame.type());
             }
-            answerer.asked(new Question(frame.body(), link, frame.id()));
+            handler.asked(new IncomingRequest(frame.body(), link, frame.id()));
         }
 
         @Override
@@ -214,13 +215,13 @@ public final class Listener implements AutoCloseable {
         closed = true;
         try {
             server.close();
-            // The port is free when the thread that waits on it has let go.
+            // The port is free only after the accepting thread has returned.
             Thread waiting = accepting;
             if (waiting != null) {
                 var _ = waiting.join(LET_GO);
             }
         } catch (IOException _) {
-            // Nothing can be done about it.
+            // There is no way to recover.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -6,10 +6,11 @@ import com.google.protobuf.Message;
 import java.io.IOException;
 import java.util.List;
 
-/// The closed set of the consensus library's messages that cross the network, each with its number.
+/// The fixed set of consensus library messages that are sent over the network, each with its type
+/// number.
 public final class Messages {
 
-    /// Not a message of the library: a question of a member to the leader about the store.
+    /// The type of a DCS request to the leader, which is not a message of the library.
     public static final int ASK = 0;
 
     private static final List<Message> KNOWN =
@@ -31,7 +32,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /// The number of a message's class; zero when it is none of these.
+    /// Returns the type number of a message class, or zero for an unknown class.
     static int typeOf(String className) {
         for (int i = 0; i < KNOWN.size(); i++) {
             if (KNOWN.get(i).getClass().getName().equals(className)) {
@@ -45,19 +46,19 @@ public final class Messages {
         int type = typeOf(message.getClass().getName());
         if (type == 0) {
             throw new IllegalArgumentException(
-                    message.getClass().getName() + " is not sent between members");
+                    message.getClass().getName() + " is not a supported Raft message");
         }
         return type;
     }
 
     static Message read(int type, byte[] body) throws IOException {
         if (type < 1 || type > KNOWN.size()) {
-            throw new IOException("a message of type " + type);
+            throw new IOException("unknown message type " + type);
         }
         try {
             return KNOWN.get(type - 1).getParserForType().parseFrom(body);
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("a garbled message of type " + type, e);
+            throw new IOException("invalid message of type " + type, e);
         }
     }
 }

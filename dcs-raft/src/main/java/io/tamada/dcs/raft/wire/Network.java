@@ -13,14 +13,14 @@ import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/// How a member makes connections into links, both ways, and the one place where tests can cut
-/// them.
+/// Authenticates incoming and outgoing connections and turns them into links. Tests can partition
+/// the network here.
 ///
-/// With TLS both sides present a certificate that the authority signed. Its host name is not
-/// compared: the password proves that the other side belongs to the group.
+/// With TLS, both sides present a certificate signed by the CA. Host names are not verified: the
+/// password proves that the peer belongs to the group.
 public final class Network {
 
-    /// Nobody may take longer to connect and to prove who he is.
+    /// The timeout for connecting and authenticating.
     static final int HANDSHAKE_MILLIS = 3_000;
 
     private final GroupSecret secret;
@@ -31,13 +31,15 @@ public final class Network {
     private volatile Runnable foreignGroupMet = () -> {};
     private volatile boolean listening = true;
 
-    /// @param tls asked for each new connection; null for none
+    /// Creates a network.
+    ///
+    /// @param tls supplies the context for each new connection; null without TLS
     public Network(GroupSecret secret, @Nullable Supplier<SSLContext> tls) {
         this.secret = secret;
         this.tls = tls;
     }
 
-    /// From now on nodes of other groups are turned away, and those that are connected are cut off.
+    /// Sets the group ID. Nodes of other groups are disconnected, and rejected from now on.
     public synchronized void belongTo(GroupId id) {
         group = id;
         links.stream().filter(link -> id.conflictsWith(link.peerGroup())).forEach(Link::close);
@@ -47,8 +49,8 @@ public final class Network {
         return group;
     }
 
-    /// The listener hears of each node of another group that is turned away, and must return at
-    /// once.
+    /// Sets the listener that is called when a node of another group is rejected. It must not
+    /// block.
     public void onForeignGroup(Runnable listener) {
         foreignGroupMet = listener;
     }
@@ -60,7 +62,8 @@ public final class Network {
         return client;
     }
 
-    /// The group that the node at this address presents now; [GroupId#NONE] if it cannot be asked.
+    /// Returns the group ID that the node at this address presents; [GroupId#NONE] if it is
+    /// unreachable.
     public GroupId groupOf(Address node, int timeoutMillis) {
         try (Link link = asClient().connect(node, timeoutMillis)) {
             return link.peerGroup();
@@ -69,7 +72,7 @@ public final class Network {
         }
     }
 
-    /// Connects, authenticates.
+    /// Connects and authenticates.
     Link connect(Address to, int timeoutMillis) throws IOException {
         if (!reachable.test(to)) {
             throw new IOException("cut off");
@@ -96,7 +99,7 @@ public final class Network {
         }
     }
 
-    /// Authenticates somebody who connected.
+    /// Authenticates an incoming connection.
     Link accept(Socket accepted) throws IOException {
         if (!listening) {
             throw new IOException("cut off");
@@ -142,8 +145,8 @@ public final class Network {
         return link;
     }
 
-    /// For tests: from now on only these can be connected to, nobody is let in unless `letIn`, and
-    /// what is connected is cut.
+    /// For tests: closes all connections, limits outgoing connections to the matching addresses,
+    /// and rejects incoming ones unless `letIn`.
     public void cut(Predicate<Address> stillReachable, boolean letIn) {
         reachable = stillReachable;
         listening = letIn;
@@ -151,7 +154,7 @@ public final class Network {
         links.clear();
     }
 
-    /// For tests: all is as it was.
+    /// For tests: undoes [#cut].
     public void heal() {
         reachable = _ -> true;
         listening = true;

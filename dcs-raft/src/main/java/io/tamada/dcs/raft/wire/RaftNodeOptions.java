@@ -2,7 +2,7 @@ package io.tamada.dcs.raft.wire;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 
-/// The library's options, and what our transport needs to know for the same node.
+/// The library's node options, extended with what the transport needs for that node.
 public final class RaftNodeOptions extends NodeOptions {
 
     private final Caller caller;

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The consensus library's calls to other nodes, over a [Caller].
+/// Sends the consensus library's calls to other nodes through a [Caller].
 ///
-/// The library asks for connections while it holds its locks, so nothing waits for one here: who
-/// isn't connected is reported as such, and connected to in the background.
+/// The library requests connections while it holds its locks, so nothing here waits for one. A
+/// disconnected peer is reported as such, and connected in the background.
 final class RaftRpcClient implements RpcClient {
 
     private @Nullable Caller caller;
@@ -33,7 +33,7 @@ final class RaftRpcClient implements RpcClient {
     @Override
     public boolean init(RpcOptions options) {
         if (!(options instanceof RaftNodeOptions ours)) {
-            throw new IllegalArgumentException("the node was not made by this module");
+            throw new IllegalArgumentException("the node was not created by this module");
         }
         Caller connections = ours.caller();
         caller = connections;
@@ -52,14 +52,14 @@ final class RaftRpcClient implements RpcClient {
     private Caller caller() {
         Caller connections = caller;
         if (connections == null) {
-            throw new IllegalStateException("not initialised");
+            throw new IllegalStateException("not initialized");
         }
         return connections;
     }
 
     @Override
     public void shutdown() {
-        // Who made the caller closes it.
+        // The owner of the caller closes it.
     }
 
     @Override
@@ -110,7 +110,7 @@ final class RaftRpcClient implements RpcClient {
                     ? known
                     : new RemotingException(e.getCause());
         } catch (TimeoutException e) {
-            throw new InvokeTimeoutException("no answer from " + endpoint);
+            throw new InvokeTimeoutException("no response from " + endpoint);
         }
     }
 
@@ -126,7 +126,7 @@ final class RaftRpcClient implements RpcClient {
             complete(
                     callback,
                     null,
-                    new RemotingException("this node does not stand for election yet"));
+                    new RemotingException("this node cannot stand for election yet"));
             return;
         }
         byte[] body = ((Message) request).toByteArray();
@@ -167,7 +167,7 @@ final class RaftRpcClient implements RpcClient {
         try {
             executor.execute(() -> callback.complete(result, error));
         } catch (RejectedExecutionException _) {
-            // The node is shutting down: nobody waits any more.
+            // The node is shutting down, so no caller is waiting.
         }
     }
 

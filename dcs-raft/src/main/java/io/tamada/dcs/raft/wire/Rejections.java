@@ -4,8 +4,8 @@ import io.tamada.dcs.tls.TlsFailures;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Logs failed handshakes that an operator has to fix, at most once a minute. Peers retry many
-/// times a second, and an unreachable peer is not worth a line.
+/// Logs failed handshakes that an operator must fix, at most once a minute. Peers retry many times
+/// per second. An unreachable peer is not logged.
 final class Rejections {
 
     private static final System.Logger LOG = System.getLogger(Rejections.class.getName());

@@ -1,11 +1,11 @@
 package io.tamada.dcs.raft.wire;
 
-/// Keeps a node from voting and from standing for election while it does not have what it once
-/// promised to keep.
+/// Prevents a node from voting or standing for election while it may lack state that it
+/// acknowledged earlier.
 ///
-/// A node whose data folder is empty although the group exists may have acknowledged entries and
-/// cast votes that it forgot. Until it has caught up with the leader it takes no part in elections:
-/// it could help to elect somebody who lacks an acknowledged entry.
+/// A node with an empty data directory in an existing group may have lost acknowledged entries and
+/// votes. It stays out of elections until it has caught up with the leader. Otherwise it could help
+/// to elect a node that lacks an acknowledged entry.
 public final class VoteGate {
 
     private volatile boolean open;

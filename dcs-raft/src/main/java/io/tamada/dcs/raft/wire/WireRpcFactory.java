@@ -8,13 +8,13 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
-/// Puts our transport in the place of the library's. Found by the library itself, as a service.
+/// Replaces the library's transport with this module's. The library loads it as a service.
 @SPI(name = "tamada", priority = 100)
 public final class WireRpcFactory implements RaftRpcFactory {
 
     @Override
     public void registerProtobufSerializer(String className, Object... arguments) {
-        // Messages has them all.
+        // Messages already lists all types.
     }
 
     @Override
@@ -24,7 +24,7 @@ public final class WireRpcFactory implements RaftRpcFactory {
 
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-        throw new IllegalStateException("a server is made for its node, see RaftAnswers");
+        throw new IllegalStateException("servers are created per node, see RaftRpcHandlers");
     }
 
     @Override

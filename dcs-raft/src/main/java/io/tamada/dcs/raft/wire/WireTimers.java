@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Timers that sleep until something is due. The library's own wake a thousand times a second each.
+/// Timers that sleep until a task is due. Each of the library's own timers wakes a thousand times
+/// per second.
 @SPI(name = "tamada", priority = 100)
 public final class WireTimers implements RaftTimerFactory {
 
-    private static final Pace STEADY = new Pace(Duration.ZERO);
+    private static final HeartbeatScaler STEADY = new HeartbeatScaler(Duration.ZERO);
 
-    /// A daemon thread that ends when nothing was due for a while; one task at a time.
+    /// Creates a scheduler that runs one task at a time on a daemon thread.
     public static ScheduledThreadPoolExecutor scheduler(String name) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(
@@ -43,7 +44,7 @@ public final class WireTimers implements RaftTimerFactory {
 
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new SleepingTimer(name, Pace.OF_NODE.orElse(STEADY));
+        return new SleepingTimer(name, HeartbeatScaler.OF_NODE.orElse(STEADY));
     }
 
     @Override
@@ -63,16 +64,16 @@ public final class WireTimers implements RaftTimerFactory {
 
     @Override
     public Scheduler createScheduler(int workers, String name) {
-        return Pace.OF_NODE.orElse(STEADY).of(new TimerManager(1, name));
+        return HeartbeatScaler.OF_NODE.orElse(STEADY).of(new TimerManager(1, name));
     }
 
     private static final class SleepingTimer implements Timer {
         private final ScheduledThreadPoolExecutor executor;
-        private final Pace pace;
+        private final HeartbeatScaler scaler;
 
-        SleepingTimer(String name, Pace pace) {
+        SleepingTimer(String name, HeartbeatScaler scaler) {
             this.executor = scheduler(name);
-            this.pace = pace;
+            this.scaler = scaler;
         }
 
         @Override
@@ -80,7 +81,7 @@ public final class WireTimers implements RaftTimerFactory {
             Due due = new Due(this, task);
             due.future =
                     executor.schedule(
-                            due, pace.stretched(unit.toMillis(delay)), TimeUnit.MILLISECONDS);
+                            due, scaler.stretched(unit.toMillis(delay)), TimeUnit.MILLISECONDS);
             return due;
         }
 
@@ -91,7 +92,7 @@ public final class WireTimers implements RaftTimerFactory {
         }
     }
 
-    /// Either runs or is cancelled, never both: who cancels learns which.
+    /// A task that either runs or is cancelled, never both. The result of `cancel` shows which.
     private static final class Due implements Timeout, Runnable {
         private enum State {
             PENDING,
@@ -118,7 +119,7 @@ public final class WireTimers implements RaftTimerFactory {
                 task.run(this);
             } catch (Exception e) {
                 System.getLogger(WireTimers.class.getName())
-                        .log(System.Logger.Level.ERROR, "a timer failed", e);
+                        .log(System.Logger.Level.ERROR, "raft: a timer task failed", e);
             }
         }
 

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft.wire;
 
 import java.io.IOException;
 
-/// The other side does not know the group's password, or speaks something else altogether.
+/// Thrown when the peer does not know the group's password or uses another protocol.
 public final class WrongPasswordException extends IOException {
 
     private static final long serialVersionUID = 1;

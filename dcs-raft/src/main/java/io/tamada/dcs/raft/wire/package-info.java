@@ -1,5 +1,5 @@
-/// The members' network: authenticated, encrypted, bounded frames over TCP, and the consensus
-/// library's remote calls on top.
+/// The Raft transport: authenticated, encrypted frames of limited size over TCP, and the consensus
+/// library's RPCs on top of them.
 @NullMarked
 package io.tamada.dcs.raft.wire;
 

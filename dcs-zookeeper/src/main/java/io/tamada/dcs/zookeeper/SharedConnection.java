@@ -19,9 +19,9 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
-/// The connection for reads, watches and keys that belong to no session. Curator keeps it up and
-/// replaces it when its session has expired; the session itself owns nothing.
-final class WorkLine implements AutoCloseable {
+/// The connection for reads, watches and persistent keys. Curator keeps it connected and replaces
+/// it when its session expires. That session owns no keys.
+final class SharedConnection implements AutoCloseable {
 
     private interface Call {
         Answer over(ZooKeeper connection) throws InterruptedException;
@@ -33,25 +33,26 @@ final class WorkLine implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /// The only one whose events count: one that was replaced may still say that it has connected,
-    /// or ended.
+    /// Only this handle's events are processed. A replaced handle may still report connection
+    /// events.
     private @Nullable Handle newest;
 
-    /// The same while it is connected.
+    /// The newest handle while it is connected; otherwise null.
     private @Nullable ZooKeeper connection;
 
     private volatile long answers;
     private volatile boolean closed;
 
-    /// How long its session lasts. The library gives a sign of life every third of it, and gives up
-    /// a connection over which nothing came for two; calls that nobody answers notice it earlier.
+    /// Returns the session timeout. The library sends a heartbeat after one third of it, and drops
+    /// a connection after two thirds without data. Calls that time out detect a dead connection
+    /// sooner.
     static Duration timeout(HaTimings timings) {
         return timings.retryTimeout().multipliedBy(3);
     }
 
-    /// @param timeout of its session
-    /// @param whenLost is called when the connection is lost or given up
-    WorkLine(Dialer dialer, EnsembleProvider servers, Duration timeout, Runnable whenLost) {
+    /// @param timeout the session timeout
+    /// @param whenLost called when the connection is lost or abandoned
+    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout, Runnable whenLost) {
         this.dialer = dialer;
         this.whenLost = whenLost;
         int millis = (int) timeout.toMillis();
@@ -114,7 +115,7 @@ final class WorkLine implements AutoCloseable {
         return curator;
     }
 
-    /// The present connection, waited for.
+    /// Waits for the current connection.
     private @Nullable ZooKeeper connected(Deadline by) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -131,12 +132,12 @@ final class WorkLine implements AutoCloseable {
         }
     }
 
-    /// All of the operations or none.
+    /// Executes the operations atomically.
     Answer multi(List<Op> operations, Deadline by) throws InterruptedException {
         return asked(connection -> Calls.multi(connection, operations, by), by);
     }
 
-    /// Reads what was written before the call. Asked again when the connection is lost.
+    /// Reads a state that includes all earlier writes. Retries if the connection is lost.
     Answer read(String base, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
             Answer answer = asked(connection -> Calls.read(connection, base, reads, by), by);
@@ -168,11 +169,11 @@ final class WorkLine implements AutoCloseable {
         }
     }
 
-    /// A server that answered nothing at all while a call waited is left for another.
-    private void replace(ZooKeeper silent) {
+    /// Switches to another server, because this one responded to nothing while a call was waiting.
+    private void replace(ZooKeeper unresponsive) {
         lock.lock();
         try {
-            if (closed || !silent.equals(connection)) {
+            if (closed || !unresponsive.equals(connection)) {
                 return;
             }
             connection = null;
@@ -182,7 +183,7 @@ final class WorkLine implements AutoCloseable {
         renew();
     }
 
-    /// Connects anew, to the servers that there are now.
+    /// Reconnects using the current server list.
     void move() {
         if (!closed) {
             renew();
@@ -194,8 +195,11 @@ final class WorkLine implements AutoCloseable {
         try {
             curator.getZookeeperClient().reset();
         } catch (Exception e) {
-            System.getLogger(WorkLine.class.getName())
-                    .log(System.Logger.Level.DEBUG, "the connection was not replaced", e);
+            System.getLogger(SharedConnection.class.getName())
+                    .log(
+                            System.Logger.Level.DEBUG,
+                            "failed to replace the ZooKeeper connection",
+                            e);
         }
     }
 

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.raft.wire.Pace;
+import io.tamada.dcs.raft.wire.HeartbeatScaler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Signs of life and the patience with which they are awaited, as sessions come and go.
-class RhythmTest {
+class HeartbeatTimingTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofSeconds(5);
@@ -21,7 +21,7 @@ class RhythmTest {
     private final List<String> changes = new ArrayList<>();
     private final ByHand timer = new ByHand();
 
-    private final class Told extends Pace {
+    private final class Told extends HeartbeatScaler {
         Told() {
             super(Duration.ofMillis(300));
         }
@@ -61,8 +61,8 @@ class RhythmTest {
         timer.shutdownNow();
     }
 
-    private Rhythm rhythm(boolean given) {
-        return new Rhythm(
+    private HeartbeatTiming heartbeatTiming(boolean given) {
+        return new HeartbeatTiming(
                 new RaftSettings.Timing(
                         Duration.ofMillis(900),
                         Duration.ofMillis(500),
@@ -74,24 +74,24 @@ class RhythmTest {
                 timer);
     }
 
-    private static void grant(Rhythm rhythm, int times, Duration ttl) {
+    private static void grant(HeartbeatTiming heartbeatTiming, int times, Duration ttl) {
         for (int i = 0; i < times; i++) {
-            rhythm.granted(ttl.toNanos());
+            heartbeatTiming.granted(ttl.toNanos());
         }
     }
 
     @Test
     void nobodyIsImpatientWhileItSlowsDownOrSpeedsUp() {
-        Rhythm rhythm = rhythm(false);
-        grant(rhythm, 15, LONG);
+        HeartbeatTiming heartbeatTiming = heartbeatTiming(false);
+        grant(heartbeatTiming, 15, LONG);
         assertThat(changes).isEmpty();
-        grant(rhythm, 5, LONG);
+        grant(heartbeatTiming, 5, LONG);
         assertThat(changes).containsExactly("patience of 5000 ms");
         timer.comes();
         assertThat(changes).containsExactly("patience of 5000 ms", "signs every 1667 ms");
 
         changes.clear();
-        grant(rhythm, 1, SHORT);
+        grant(heartbeatTiming, 1, SHORT);
         assertThat(changes).containsExactly("signs every 300 ms");
         timer.comes();
         assertThat(changes).containsExactly("signs every 300 ms", "patience of 900 ms");
@@ -99,9 +99,9 @@ class RhythmTest {
 
     @Test
     void aHalfThatCameTooLateIsLeftOut() {
-        Rhythm rhythm = rhythm(false);
-        grant(rhythm, 16, LONG);
-        grant(rhythm, 1, Duration.ofSeconds(1));
+        HeartbeatTiming heartbeatTiming = heartbeatTiming(false);
+        grant(heartbeatTiming, 16, LONG);
+        grant(heartbeatTiming, 1, Duration.ofSeconds(1));
         timer.comes();
         assertThat(changes)
                 .containsExactly("patience of 5000 ms", "signs every 300 ms", "patience of 900 ms");
@@ -109,7 +109,7 @@ class RhythmTest {
 
     @Test
     void whatWasConfiguredStays() {
-        grant(rhythm(true), 20, LONG);
+        grant(heartbeatTiming(true), 20, LONG);
         timer.comes();
         assertThat(changes).isEmpty();
     }

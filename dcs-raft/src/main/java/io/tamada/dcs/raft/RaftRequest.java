@@ -6,75 +6,76 @@ import io.tamada.dcs.raft.wire.Address;
 import java.io.DataInputStream;
 import java.io.IOException;
 
-/// What a member asks another one, mostly the leader, apart from what the consensus library says.
-sealed interface Ask {
+/// A request to another node, usually the Raft leader. Messages of the consensus library are
+/// separate.
+sealed interface RaftRequest {
 
-    /// May the question be put again when its answer was lost?
+    /// Whether the request can be resent if its response is lost.
     boolean repeatable();
 
-    /// Agree on a command.
+    /// Commits a command.
     ///
-    /// @param command encoded; the leader looks at it and stamps it
+    /// @param command the encoded command, which the leader validates and stamps
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Propose(byte[] command, boolean repeatable) implements Ask {}
+    record Propose(byte[] command, boolean repeatable) implements RaftRequest {}
 
-    /// All keys with a prefix, as of now.
-    record Range(String prefix) implements Ask {
+    /// Reads the current keys with a prefix.
+    record Range(String prefix) implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// Tell when something has changed after a revision, or after a while; below zero, tell the
-    /// revision at once.
-    record Await(long revision, int millis) implements Ask {
+    /// Waits for a change after a revision, or for a timeout. A negative revision returns the
+    /// current revision immediately.
+    record Await(long revision, int millis) implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// Make this node one of the group if it isn't, and tell how far the log is committed.
-    record Join(Address node) implements Ask {
+    /// Adds this node to the group if necessary, and returns the commit index.
+    record Join(Address node) implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// Do you have a log? Answered by every node, not only by the leader.
-    record Census() implements Ask {
+    /// Checks whether a node has a log. Every node responds, not only the leader.
+    record Census() implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// Tell who the members are.
-    record Members() implements Ask {
+    /// Lists the voters.
+    record Members() implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// Let a member go that is not heard of.
-    record Remove(Address node) implements Ask {
+    /// Removes an unreachable voter.
+    record Remove(Address node) implements RaftRequest {
         @Override
         public boolean repeatable() {
             return true;
         }
     }
 
-    /// An ask as received.
+    /// A received request.
     ///
-    /// @param millis how long who asks waits for the answer
-    record Received(Ask ask, int millis) {}
+    /// @param millis how long the sender waits for the response
+    record Received(RaftRequest ask, int millis) {}
 
     int VERSION = 1;
 
-    static byte[] bytes(Ask ask, int millis) {
+    static byte[] bytes(RaftRequest ask, int millis) {
         return CommandCodec.written(out -> {
             out.writeByte(VERSION);
             out.writeInt(millis);
@@ -107,18 +108,17 @@ sealed interface Ask {
     }
 
     static Received read(byte[] bytes) throws IOException {
-        return CommandCodec.read("a request", bytes, Ask::received);
+        return CommandCodec.read("a request", bytes, RaftRequest::received);
     }
 
     private static Received received(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
-            throw new IOException(
-                    "a question of version " + version + ", which this program does not know");
+            throw new IOException("unsupported request version " + version + "; upgrade this node");
         }
         int millis = Math.clamp(in.readInt(), 0, 120_000);
         int kind = in.readUnsignedByte();
-        Ask ask =
+        RaftRequest ask =
                 switch (kind) {
                     case 1 -> new Propose(in.readAllBytes(), false);
                     case 2 -> new Range(Texts.read(in));
@@ -127,7 +127,7 @@ sealed interface Ask {
                     case 5 -> new Census();
                     case 6 -> new Members();
                     case 7 -> new Remove(address(Texts.read(in)));
-                    default -> throw new IOException("a question of kind " + kind);
+                    default -> throw new IOException("unknown request type " + kind);
                 };
         return new Received(ask, millis);
     }

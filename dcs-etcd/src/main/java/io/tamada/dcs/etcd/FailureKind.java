@@ -3,35 +3,34 @@ package io.tamada.dcs.etcd;
 import io.grpc.Status;
 import java.util.Set;
 
-/// What a failed call says about the request and the server. The codes are those of `rpctypes` in
-/// etcd's API.
-enum Verdict {
+/// Classifies a failed call. The codes are those of `rpctypes` in etcd's API.
+enum FailureKind {
 
-    /// Nothing was done, and every server would answer the same.
+    /// Nothing was changed, and every server would respond the same way.
     DENIED,
 
-    /// Nothing was done, and another server may accept the request.
+    /// Nothing was changed, and another server may accept the request.
     CANNOT_SERVE,
 
-    /// The request may have been carried out.
+    /// The request may have been applied.
     UNKNOWN;
 
     /// Sent before a request is proposed. They are matched by text because their codes differ
     /// between releases: a learner answers `UNAVAILABLE` in 3.4 and `FAILED_PRECONDITION` in 3.6.
-    private static final Set<String> TURNED_AWAY =
+    private static final Set<String> REJECTED =
             Set.of(
                     "etcdserver: rpc not supported for learner",
                     "etcdserver: not capable",
                     "etcdserver: not leader",
                     "etcdserver: too many requests");
 
-    static Verdict of(Status status) {
+    static FailureKind of(Status status) {
         String description = status.getDescription();
-        if (description != null && TURNED_AWAY.contains(description)) {
+        if (description != null && REJECTED.contains(description)) {
             return CANNOT_SERVE;
         }
         return switch (status.getCode()) {
-            // Also an HTTP 404 from whatever has taken over the address.
+            // Also an HTTP 404 from another service that now uses the address.
             case UNIMPLEMENTED -> CANNOT_SERVE;
             case NOT_FOUND,
                     ALREADY_EXISTS,

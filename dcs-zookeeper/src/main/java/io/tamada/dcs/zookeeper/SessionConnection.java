@@ -8,26 +8,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.Op;
 
-/// One connection of a session, to one server. It is never made a second time: what could not be
-/// sent over it is not sent.
-final class Line {
+/// One connection of a session to one server. It never reconnects, so a request that could not be
+/// sent over it is never sent.
+final class SessionConnection {
 
     private final Handle handle;
 
-    /// How many calls use it; below zero when it is retired and the last call has ended.
+    /// The reference count: one per call in progress, plus one until the connection is retired.
     private final AtomicInteger users = new AtomicInteger(1);
 
     private final TimeSource time;
     private volatile long usedAt;
     private final AtomicBoolean retired = new AtomicBoolean();
 
-    Line(Handle handle, TimeSource time) {
+    SessionConnection(Handle handle, TimeSource time) {
         this.handle = handle;
         this.time = time;
         this.usedAt = time.nanos();
     }
 
-    /// How long nobody has used it.
+    /// Returns how long the connection has been unused.
     Duration idle() {
         return users.get() > 1 ? Duration.ZERO : Duration.ofNanos(time.nanos() - usedAt);
     }
@@ -66,7 +66,7 @@ final class Line {
         }
     }
 
-    /// Closes it as soon as nobody waits for an answer; the session lives on.
+    /// Closes the connection when its last call has finished. The session stays alive.
     void retire() {
         if (!retired.getAndSet(true)) {
             leave();
@@ -80,13 +80,13 @@ final class Line {
         }
     }
 
-    /// Closes it at once; the session lives on.
+    /// Closes the connection immediately. The session stays alive.
     void drop() {
         retired.set(true);
         handle.close();
     }
 
-    /// Ends the session with it.
+    /// Closes the connection and ends the session.
     void endSession() {
         retired.set(true);
         handle.endSession();

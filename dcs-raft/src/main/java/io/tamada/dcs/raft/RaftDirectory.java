@@ -21,36 +21,37 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A node's own folder below `data_dir`, locked while the node runs.
-final class DataFolder implements AutoCloseable {
+/// A node's directory below `data_dir`, locked while the node runs.
+final class RaftDirectory implements AutoCloseable {
 
     private static final String FORMAT = "tamada raft node, format 1\n";
     private static final int GROUP_ID_BYTES_MAX = 64;
 
-    private final Path folder;
+    private final Path directory;
     private final FileChannel lockChannel;
 
-    private DataFolder(Path folder, FileChannel lockChannel) {
-        this.folder = folder;
+    private RaftDirectory(Path directory, FileChannel lockChannel) {
+        this.directory = directory;
         this.lockChannel = lockChannel;
     }
 
-    /// Makes the folder if it isn't there, and locks it.
+    /// Creates the directory if necessary, and locks it.
     ///
-    /// @throws IllegalArgumentException when that is impossible, with what to do
-    static DataFolder open(Path dataDir, Address self) {
-        Path folder = dataDir.resolve("raft-" + self.host().replace(':', '_') + "_" + self.port());
+    /// @throws IllegalArgumentException if that fails; the message includes the fix
+    static RaftDirectory open(Path dataDir, Address self) {
+        Path directory =
+                dataDir.resolve("raft-" + self.host().replace(':', '_') + "_" + self.port());
         try {
-            boolean made = !Files.exists(folder);
-            Files.createDirectories(folder);
+            boolean made = !Files.exists(directory);
+            Files.createDirectories(directory);
             if (made) {
-                protect(folder);
+                protect(directory);
             }
-            DataFolder opened = new DataFolder(folder, locked(folder));
+            RaftDirectory opened = new RaftDirectory(directory, locked(directory));
             try {
                 opened.checkFormat();
                 if (opened.isFresh()) {
-                    // The ID belongs to the data, which somebody has removed.
+                    // The ID belongs to the data, which has been removed.
                     Files.deleteIfExists(opened.groupIdFile());
                     Files.deleteIfExists(opened.superseded());
                 }
@@ -62,24 +63,24 @@ final class DataFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "raft: cannot use "
-                            + folder
+                            + directory
                             + " ("
                             + e
-                            + "): set raft.data_dir to a folder that this user may write",
+                            + "); set raft.data_dir to a directory that this user can write to",
                     e);
         }
     }
 
-    private static void protect(Path folder) throws IOException {
-        if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    private static void protect(Path directory) throws IOException {
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
     }
 
-    private static FileChannel locked(Path folder) throws IOException {
+    private static FileChannel locked(Path directory) throws IOException {
         FileChannel channel =
                 FileChannel.open(
-                        folder.resolve("lock"),
+                        directory.resolve("lock"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
         try {
@@ -88,7 +89,7 @@ final class DataFolder implements AutoCloseable {
                 return channel;
             }
         } catch (OverlappingFileLockException _) {
-            // Held by this very process.
+            // This process already holds the lock.
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -96,52 +97,51 @@ final class DataFolder implements AutoCloseable {
         channel.close();
         throw new IllegalArgumentException(
                 "raft: "
-                        + folder
-                        + " is in use by another process with the same raft.self_addr: stop that one, or give this one its own");
+                        + directory
+                        + " is in use by another process with the same raft.self_addr; stop that process or change raft.self_addr");
     }
 
     private void checkFormat() throws IOException {
-        Path file = folder.resolve("format");
+        Path file = directory.resolve("format");
         if (Files.exists(file)) {
             String found = Files.readString(file);
             if (!found.equals(FORMAT)) {
                 throw new IllegalArgumentException(
                         "raft: "
-                                + folder
+                                + directory
                                 + " was written by another version ("
                                 + found.strip()
-                                + "): run that version, or set raft.data_dir to another folder");
+                                + "); run that version or set raft.data_dir to another directory");
             }
             return;
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             Path foreign = files.filter(path -> !path.endsWith("lock")).findFirst().orElse(null);
             if (foreign != null) {
                 throw new IllegalArgumentException(
                         "raft: "
-                                + folder
-                                + " holds "
+                                + directory
+                                + " contains the unexpected file "
                                 + foreign.getFileName()
-                                + ", which is not ours: set raft.data_dir to another folder, or remove that file");
+                                + "; remove that file or set raft.data_dir to another directory");
             }
         }
         write(file, FORMAT);
     }
 
     Path log() {
-        return folder.resolve("log");
+        return directory.resolve("log");
     }
 
     Path meta() {
-        return folder.resolve("meta");
+        return directory.resolve("meta");
     }
 
     Path snapshot() {
-        return folder.resolve("snapshot");
+        return directory.resolve("snapshot");
     }
 
-    /// True when no node has ever run on this folder, and it isn't known either that there is a
-    /// group to join.
+    /// True if no node has ever run in this directory and no existing group has been found.
     boolean isFresh() {
         return !isJoining() && data().noneMatch(Files::exists);
     }
@@ -150,40 +150,41 @@ final class DataFolder implements AutoCloseable {
         return Stream.of(meta(), log(), snapshot());
     }
 
-    /// What is damaged in the data that a node has left here; null when all of it can be read.
+    /// Describes the damage in the existing data. Returns null if all of it is readable.
     @Nullable String damage() {
         if (Files.exists(givenUp())) {
-            return "it was being set aside";
+            return "an earlier attempt to move it aside was interrupted";
         }
         if (isSuperseded()) {
-            return "another group has replaced the one that it belongs to";
+            return "its Raft group was replaced by another group";
         }
         try {
             SegmentLog.check(log());
             SnapshotFile.check(snapshot());
             return null;
         } catch (FileSystemException | FileNotFoundException _) {
-            // A file that can't be opened is another user's, or there are too many open ones: that
-            // is no damage. Who uses it says what is wrong.
+            // Failure to open a file means wrong permissions or too many open files, not damage.
+            // The code that uses the file reports it.
             return null;
         } catch (IOException | UncheckedIOException e) {
             return String.valueOf(e.getMessage());
         }
     }
 
-    /// Moves damaged data into a folder beside it, in the place of what lay there, for a node that
-    /// then joins as one that has lost all. After a crash it is to be called again.
+    /// Moves damaged data to a subdirectory, replacing its previous content. The node then joins
+    /// like one that has lost its data. Must be called again after a crash.
     ///
-    /// Superseded data is intact, so it gets a folder for its group that nothing else replaces.
+    /// Superseded data is intact, so it goes to a directory named after its group, which is never
+    /// replaced.
     ///
-    /// @return where it lies
+    /// @return the directory with the moved data
     Path setAside() throws IOException {
         beginJoining();
         write(givenUp(), "this node's data was damaged and is being set aside\n");
-        Path aside = folder.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
+        Path aside = directory.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
         Files.createDirectories(aside);
         for (Path from : data().filter(Files::exists).toList()) {
-            Path to = aside.resolve(folder.relativize(from));
+            Path to = aside.resolve(directory.relativize(from));
             delete(to);
             Files.move(from, to);
         }
@@ -207,7 +208,8 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    /// From the next start on the data is treated as damaged, and the node belongs to no group.
+    /// Marks the data as superseded. From the next start it is treated as damaged, and the node
+    /// belongs to no group.
     ///
     /// @param id the group that the data belongs to
     void markSuperseded(GroupId id) throws IOException {
@@ -219,14 +221,15 @@ final class DataFolder implements AutoCloseable {
     }
 
     private Path superseded() {
-        return folder.resolve("superseded");
+        return directory.resolve("superseded");
     }
 
     private Path givenUp() {
-        return folder.resolve("given-up");
+        return directory.resolve("given-up");
     }
 
-    /// True from [#beginJoining] to [#joined]: the node may have forgotten what it promised.
+    /// True from [#beginJoining] to [#joined]: the node may have lost votes and entries that it
+    /// acknowledged.
     boolean isJoining() {
         return Files.exists(joining());
     }
@@ -241,7 +244,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     private Path joining() {
-        return folder.resolve("joining");
+        return directory.resolve("joining");
     }
 
     /// The group that the data belongs to. A copy that is missing or torn reads as [GroupId#NONE],
@@ -264,12 +267,12 @@ final class DataFolder implements AutoCloseable {
     }
 
     private Path groupIdFile() {
-        return folder.resolve("group-id");
+        return directory.resolve("group-id");
     }
 
-    /// Whether so many bytes can be written here now.
+    /// Whether this many bytes can be written here now.
     boolean hasRoomFor(int bytes) {
-        Path trial = folder.resolve("trial");
+        Path trial = directory.resolve("trial");
         try {
             try (FileChannel out =
                     FileChannel.open(
@@ -305,7 +308,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     private void sync() throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
@@ -315,12 +318,12 @@ final class DataFolder implements AutoCloseable {
         try {
             lockChannel.close();
         } catch (IOException _) {
-            // The lock ends with the process at the latest.
+            // The lock is released when the process exits.
         }
     }
 
     @Override
     public String toString() {
-        return folder.toString();
+        return directory.toString();
     }
 }

@@ -20,15 +20,15 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who we are: gets a token where a user is configured, and a new one when the server doesn't know
-/// it any more.
-final class SignIn {
+/// Authenticates to etcd. Gets a token if a user is configured, and a new one when the server
+/// rejects it.
+final class EtcdAuthentication {
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// How the server says that it wants to know who we are.
-    private static final Set<String> WHO_ARE_YOU =
+    /// The errors with which the server requests authentication.
+    private static final Set<String> AUTHENTICATION_REQUIRED =
             Set.of(
                     "etcdserver: user name is empty",
                     "etcdserver: invalid auth token",
@@ -39,11 +39,11 @@ final class SignIn {
     private volatile @Nullable Login login;
     private volatile @Nullable String token;
 
-    SignIn(@Nullable Login login) {
+    EtcdAuthentication(@Nullable Login login) {
         this.login = login;
     }
 
-    /// From now on we are somebody else, or prove it in another way.
+    /// Switches to new credentials.
     void use(@Nullable Login changed) {
         if (!Objects.equals(login, changed)) {
             login = changed;
@@ -51,7 +51,7 @@ final class SignIn {
         }
     }
 
-    /// A connection that says who we are.
+    /// An authenticated channel.
     record Signed(Channel channel) {}
 
     <Q, A> Result<A> call(Channel channel, MethodDescriptor<Q, A> method, Q request, Deadline by)
@@ -60,8 +60,8 @@ final class SignIn {
         Login who = login;
         if (who != null
                 && result instanceof Result.Failure<A>(Status status)
-                && asksWhoWeAre(status)) {
-            // Nothing was done so far, whatever was asked for.
+                && requiresAuthentication(status)) {
+            // The server has not executed the request, so a retry is safe.
             Status refused = renew(channel, who, by);
             return refused == null
                     ? Unary.call(withToken(channel), method, request, by)
@@ -70,7 +70,7 @@ final class SignIn {
         return result;
     }
 
-    /// Where the voting members answer clients; empty when they don't tell.
+    /// Returns the client URLs of the voting members; empty if the request fails.
     List<String> clientUrls(Channel channel, Deadline by) throws InterruptedException {
         return call(
                                 channel,
@@ -93,11 +93,12 @@ final class SignIn {
         return new Signed(withToken(channel));
     }
 
-    static boolean asksWhoWeAre(Status status) {
-        return status.getDescription() != null && WHO_ARE_YOU.contains(status.getDescription());
+    static boolean requiresAuthentication(Status status) {
+        return status.getDescription() != null
+                && AUTHENTICATION_REQUIRED.contains(status.getDescription());
     }
 
-    /// @return null when there is a new token, or the server wants none; else what the server said
+    /// @return null if a new token was issued or authentication is disabled; otherwise the error
     private @Nullable Status renew(Channel channel, Login who, Deadline by)
             throws InterruptedException {
         AuthenticateRequest request =

@@ -3,7 +3,7 @@ package io.tamada.dcs.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyValueStore.Entry;
-import io.tamada.dcs.etcd.Mirror.Change;
+import io.tamada.dcs.etcd.KeyCache.Change;
 import io.tamada.ha.model.Revision;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Answers and events that overtake one another, get lost, and come from a store that was set back.
-class MirrorTest {
+class KeyCacheTest {
 
     private static final Duration WITHIN = Duration.ofNanos(100);
 
-    private final Mirror mirror = new Mirror();
+    private final KeyCache cache = new KeyCache();
 
     private static Entry entry(String key, long revision) {
         return new Entry(key, "at " + revision, Revision.of(revision), null);
@@ -37,42 +37,42 @@ class MirrorTest {
     }
 
     private @Nullable List<Entry> told(long now) {
-        return mirror.told(now, WITHIN);
+        return cache.told(now, WITHIN);
     }
 
     /// All keys were read in this state, at time 0; the watch is open.
     private void upToDate(long revision, Entry... entries) {
-        assertThat(mirror.read(List.of(entries), revision, mirror.known(), 0)).isTrue();
-        mirror.opened(mirror.known());
+        assertThat(cache.read(List.of(entries), revision, cache.known(), 0)).isTrue();
+        cache.opened(cache.known());
     }
 
     @Test
     void what_the_watch_tells_is_entered() {
         upToDate(10, entry("leader", 9), entry("sync", 10));
-        mirror.changed(List.of(gone("leader", 11), gone("sync", 11), put("config", 11)));
+        cache.changed(List.of(gone("leader", 11), gone("sync", 11), put("config", 11)));
         assertThat(told(1)).containsExactly(entry("config", 11));
     }
 
     @Test
     void nothing_is_known_without_a_read_or_without_a_watch() {
         assertThat(told(0)).isNull();
-        mirror.opened(5);
-        mirror.changed(List.of(put("leader", 6)));
+        cache.opened(5);
+        cache.changed(List.of(put("leader", 6)));
         assertThat(told(0)).isNull();
         upToDate(6, entry("leader", 6));
         assertThat(told(0)).isNotNull();
-        mirror.closed();
+        cache.closed();
         assertThat(told(0)).isNull();
     }
 
     @Test
     void a_read_that_an_event_has_overtaken_is_not_enough() {
-        mirror.opened(5);
-        long known = mirror.known();
-        mirror.changed(List.of(put("leader", 7)));
-        assertThat(mirror.read(List.of(), 6, known, 0)).isTrue();
+        cache.opened(5);
+        long known = cache.known();
+        cache.changed(List.of(put("leader", 7)));
+        assertThat(cache.read(List.of(), 6, known, 0)).isTrue();
         assertThat(told(0)).isNull();
-        mirror.changed(List.of(put("leader", 8)));
+        cache.changed(List.of(put("leader", 8)));
         assertThat(told(0)).as("whatever else was in state 7").isNull();
         upToDate(8, entry("leader", 8));
         assertThat(told(0)).isNotNull();
@@ -81,17 +81,17 @@ class MirrorTest {
     @Test
     void an_event_that_a_read_has_overtaken_changes_nothing() {
         upToDate(10);
-        assertThat(mirror.read(List.of(entry("leader", 12)), 12, 10, 1)).isTrue();
-        mirror.changed(List.of(put("leader", 11)));
+        assertThat(cache.read(List.of(entry("leader", 12)), 12, 10, 1)).isTrue();
+        cache.changed(List.of(put("leader", 11)));
         assertThat(told(1)).containsExactly(entry("leader", 12));
     }
 
     @Test
     void what_we_have_written_ourselves_is_waited_for() {
         upToDate(10);
-        mirror.wrote(11, 1);
+        cache.wrote(11, 1);
         assertThat(told(1)).isNull();
-        mirror.changed(List.of(put("status", 11)));
+        cache.changed(List.of(put("status", 11)));
         assertThat(told(1)).containsExactly(entry("status", 11));
     }
 
@@ -100,22 +100,22 @@ class MirrorTest {
         upToDate(10);
         assertThat(told(99)).isNotNull();
         assertThat(told(100)).isNull();
-        mirror.answered(10, 50);
+        cache.answered(10, 50);
         assertThat(told(149)).isNotNull();
-        mirror.answered(11, 140);
+        cache.answered(11, 140);
         assertThat(told(150)).as("something was changed, and not told yet").isNull();
-        mirror.changed(List.of(put("status", 11)));
+        cache.changed(List.of(put("status", 11)));
         assertThat(told(150)).isNotNull();
     }
 
     @Test
     void a_store_that_was_set_back_is_followed_from_there() {
         upToDate(10, entry("leader", 10));
-        mirror.wrote(10, 0);
-        assertThat(mirror.read(List.of(entry("leader", 3)), 4, mirror.known(), 1)).isFalse();
+        cache.wrote(10, 0);
+        assertThat(cache.read(List.of(entry("leader", 3)), 4, cache.known(), 1)).isFalse();
         assertThat(told(1)).isNull();
-        assertThat(mirror.known()).isEqualTo(4);
-        mirror.opened(4);
+        assertThat(cache.known()).isEqualTo(4);
+        cache.opened(4);
         assertThat(told(1)).containsExactly(entry("leader", 3));
     }
 
@@ -133,7 +133,7 @@ class MirrorTest {
         int delivered = 0;
         int tellings = 0;
         long ours = 1;
-        mirror.opened(now);
+        cache.opened(now);
         for (int step = 0; step < 5_000; step++) {
             switch (random.nextInt(8)) {
                 case 0, 1, 2 -> {
@@ -149,28 +149,28 @@ class MirrorTest {
                     newest.put(Set.copyOf(next.values()), now);
                     events.add(change);
                     if (random.nextInt(4) == 0) {
-                        mirror.wrote(now, step);
+                        cache.wrote(now, step);
                         ours = now;
                     }
                 }
                 case 3, 4, 5 -> {
                     if (delivered < events.size()) {
-                        mirror.changed(List.of(events.get(delivered++)));
+                        cache.changed(List.of(events.get(delivered++)));
                     }
                 }
                 case 6 -> {
-                    long known = mirror.known();
+                    long known = cache.known();
                     long asOf = known + random.nextLong(now - known + 1);
                     var all = states.get((int) asOf).values();
-                    assertThat(mirror.read(all, asOf, known, step)).isTrue();
+                    assertThat(cache.read(all, asOf, known, step)).isTrue();
                 }
                 default -> {
                     if (random.nextBoolean()) {
-                        mirror.closed();
-                        delivered = (int) mirror.known() - 1;
-                        mirror.opened(mirror.known());
+                        cache.closed();
+                        delivered = (int) cache.known() - 1;
+                        cache.opened(cache.known());
                     }
-                    mirror.answered(1 + random.nextLong(now), step);
+                    cache.answered(1 + random.nextLong(now), step);
                 }
             }
             List<Entry> told = told(step);

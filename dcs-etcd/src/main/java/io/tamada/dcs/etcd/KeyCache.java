@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's keys, kept up to date by what the watch tells.
+/// A cache of the cluster's keys, updated by the watch.
 ///
-/// Etcd numbers its states: the keys of one, and all events after it, make those of every later
-/// one. So nothing is missing while the keys are no older than what the watch has told before they
-/// were read.
+/// The keys at one etcd revision plus all later events give the keys at every later revision. The
+/// cache is therefore complete if the keys are no older than the events that the watch delivered
+/// before they were read.
 ///
-/// Whether the watch still tells everything is seen by other answers, each of which says in which
-/// state the server was: if that is the state of the keys here, nothing had been missed until then.
-/// Where others use the same etcd that seldom comes about, and the keys are read anew.
-final class Mirror {
+/// Other responses show whether the watch still works, because each includes the server's revision.
+/// If that equals the cached revision, nothing was missed until then. This is rare if other clients
+/// write to the same etcd, and the keys are then read again.
+final class KeyCache {
 
     /// One key was written or deleted.
     ///
@@ -26,30 +26,32 @@ final class Mirror {
 
     private Map<String, Entry> entries = Map.of();
 
-    /// The state that they are of; zero when they were never read.
+    /// The revision of the cached keys; zero if they were never read.
     private long revision;
 
-    /// The watch has told everything up to this state, and tells what comes after it if it is open.
+    /// The watch has delivered all events up to this revision. If it is open, it delivers later
+    /// ones.
     private long told;
 
     private boolean open;
 
-    /// The state after our own last write.
+    /// The revision after this client's last write.
     private long written;
 
-    /// The newest answer, and what it says: until when nothing had been missed.
+    /// The revision and request time of the latest response, and the time until which the cache is
+    /// known to be complete.
     private long answered;
 
     private long answeredAt;
     private boolean certain;
     private long certainAt;
 
-    /// After which state the watch has to go on; zero for the present one.
+    /// Returns the revision after which the watch must resume; zero for the current one.
     synchronized long known() {
         return Math.max(revision, told);
     }
 
-    /// The watch is open and tells what comes after this state.
+    /// Records that the watch is open and delivers the events after this revision.
     synchronized void opened(long after) {
         told = after;
         open = true;
@@ -59,7 +61,7 @@ final class Mirror {
         open = false;
     }
 
-    /// What happened in between can't be told any more.
+    /// Clears the cache, because the intermediate events are no longer available.
     synchronized void lost() {
         entries = Map.of();
         revision = 0;
@@ -68,7 +70,7 @@ final class Mirror {
         certain = false;
     }
 
-    /// The watch tells of all changes of one or several states.
+    /// Applies all events of one or more revisions.
     synchronized void changed(List<Change> changes) {
         boolean complete = revision >= told;
         Map<String, Entry> next = new HashMap<>(entries);
@@ -90,10 +92,10 @@ final class Mirror {
         }
     }
 
-    /// All keys were read.
+    /// Records a full read.
     ///
-    /// @param known what [#known] said before they were asked for
-    /// @return false when the store was set back, so that the watch has to begin anew
+    /// @param known the result of [#known] before the read started
+    /// @return false if etcd's revision went backwards, so that the watch must restart
     synchronized boolean read(Collection<Entry> all, long asOf, long known, long askedAt) {
         boolean setBack = asOf < known;
         if (setBack) {
@@ -110,13 +112,13 @@ final class Mirror {
         return !setBack;
     }
 
-    /// We have changed a key ourselves.
+    /// Records a write by this client.
     synchronized void wrote(long asOf, long askedAt) {
         written = Math.max(written, asOf);
         answered(asOf, askedAt);
     }
 
-    /// An answer said in which state the server was.
+    /// Records the server revision from a response.
     synchronized void answered(long asOf, long askedAt) {
         answered = asOf;
         answeredAt = askedAt;
@@ -130,9 +132,9 @@ final class Mirror {
         }
     }
 
-    /// The keys as they are; null when something may be missing, or nobody knows whether it is.
+    /// Returns the cached keys, or null if they are not known to be complete.
     ///
-    /// @param within so long ago at most it must have been certain
+    /// @param within the maximum time since the cache was last known to be complete
     synchronized @Nullable List<Entry> told(long now, Duration within) {
         return open
                         && revision >= Math.max(told, written)

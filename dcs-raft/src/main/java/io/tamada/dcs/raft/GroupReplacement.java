@@ -18,45 +18,45 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Makes a node join the group that has replaced its own, because that group counts on its vote.
+/// Makes a node join the Raft group that has replaced its own, because that group needs its vote.
 ///
-/// All of these must hold:
+/// All of these conditions must hold:
 ///
 /// - This node knows no leader.
-/// - A majority of its group present one other group ID, each in an authenticated handshake. So its
-///   group cannot elect a leader. This is checked for the configured nodes and for the voters in
-///   the log, which differ after a node was added or removed.
+/// - A majority of its group present the same other group ID, each in an authenticated handshake,
+///   so its group cannot elect a leader. This is checked for the configured nodes and for the
+///   voters in the log, which differ after a node was added or removed.
 /// - The other group has a leader that a majority confirms, and that lists this node as a member.
 ///
 /// A node that is down, or runs a version without group IDs, is no evidence. The node's data is
-/// kept: see [DataFolder#setAside].
-final class Succession {
+/// kept: see [RaftDirectory#setAside].
+final class GroupReplacement {
 
-    private static final System.Logger LOG = System.getLogger(Succession.class.getName());
+    private static final System.Logger LOG = System.getLogger(GroupReplacement.class.getName());
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftNode node;
     private final RaftSettings settings;
-    private final DataFolder folder;
+    private final RaftDirectory directory;
     private final Network network;
     private final ScheduledExecutorService timer;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    Succession(
+    GroupReplacement(
             RaftNode node,
             RaftSettings settings,
-            DataFolder folder,
+            RaftDirectory directory,
             Network network,
             ScheduledExecutorService timer) {
         this.node = node;
         this.settings = settings;
-        this.folder = folder;
+        this.directory = directory;
         this.network = network;
         this.timer = timer;
     }
 
-    /// A node of another group was turned away. Returns at once.
+    /// Starts a check after a node of another group was rejected. Does not block.
     void suspect() {
         if (isLeaderless() && busy.compareAndSet(false, true)) {
             Thread.ofVirtual().name("raft-succession").start(this::check);
@@ -64,18 +64,18 @@ final class Succession {
     }
 
     private boolean isLeaderless() {
-        return !node.isClosed() && node.desk().leader() == null;
+        return !node.isClosed() && node.handler().leader() == null;
     }
 
     private void check() {
         try {
             Optional<GroupId> successor = successor();
             if (successor.isPresent() && isLeaderless()) {
-                folder.markSuperseded(network.group());
+                directory.markSuperseded(network.group());
                 node.broken(
-                        "most of its partners now form group "
+                        "a majority of its partners now belong to Raft group "
                                 + successor.get()
-                                + "; it restarts to join them");
+                                + "; restarting to join that group");
                 return;
             }
         } catch (IOException e) {
@@ -144,7 +144,7 @@ final class Succession {
                     new GroupClient(
                             caller, List.copyOf(nodes), null, null, settings.timing().connection());
             for (Address other : nodes) {
-                if (client.askOne(other, new Ask.Members(), TIMEOUT_MILLIS)
+                if (client.askOne(other, new RaftRequest.Members(), TIMEOUT_MILLIS)
                         instanceof Reply.Members(List<StoreServers.Server> servers)) {
                     return servers.stream().anyMatch(server -> server.address().equals(self));
                 }

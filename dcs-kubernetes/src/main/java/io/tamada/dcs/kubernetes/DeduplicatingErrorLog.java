@@ -3,16 +3,17 @@ package io.tamada.dcs.kubernetes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tells once what we are not allowed to do, and once when we are again; and once each what else
-/// won't mend itself.
-final class Complaints {
+/// Logs each persistent error once. For a missing permission, it also logs once when the permission
+/// is granted again.
+final class DeduplicatingErrorLog {
 
-    private static final System.Logger LOG = System.getLogger(Complaints.class.getName());
+    private static final System.Logger LOG =
+            System.getLogger(DeduplicatingErrorLog.class.getName());
 
     private final Set<String> missing = ConcurrentHashMap.newKeySet();
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-    /// Something has to be put right by people.
+    /// Logs a problem that an operator must fix, unless it was logged before.
     ///
     /// @return the problem
     String about(String problem) {
@@ -22,29 +23,29 @@ final class Complaints {
         return problem;
     }
 
-    /// The request was allowed.
+    /// Records that the request was allowed.
     void granted(ApiRequest request) {
         if (!missing.isEmpty() && missing.remove(request.rule())) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "Kubernetes allows us again to {0} {1}",
+                    "Kubernetes permission to {0} {1} has been restored",
                     request.verb().word(),
                     request.resource());
         }
     }
 
-    /// The request was forbidden.
+    /// Records that the request was forbidden.
     ///
-    /// @return what to do about it
+    /// @return the error message, including the fix
     String denied(ApiRequest request) {
         String problem =
-                "not allowed to "
+                "permission denied to "
                         + request.verb().word()
                         + " "
                         + request.resource()
                         + " in the namespace "
                         + request.namespace()
-                        + ": our role there needs the rule  "
+                        + "; add this rule to the Role of the service account: "
                         + request.rule();
         if (missing.add(request.rule())) {
             LOG.log(System.Logger.Level.WARNING, problem);

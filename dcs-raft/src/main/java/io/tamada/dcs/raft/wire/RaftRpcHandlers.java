@@ -18,21 +18,21 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The consensus library's side that answers, on a [Listener]: each request on a thread of its own,
-/// those that append to the log in the order in which they came on their connection.
+/// Serves the consensus library's requests on a [Listener]. Each request runs on its own thread,
+/// except that appends from one connection run in order.
 ///
 /// The library's remote administration is not registered.
-public final class RaftAnswers {
+public final class RaftRpcHandlers {
 
     private final VoteGate gate;
 
-    private RaftAnswers(VoteGate gate) {
+    private RaftRpcHandlers(VoteGate gate) {
         this.gate = gate;
     }
 
-    /// From now on requests are answered, those for votes only while the gate is open.
+    /// Registers the request handlers. Vote requests are served only while the gate is open.
     public static void register(Listener listener, VoteGate gate, Executor executor) {
-        RaftAnswers answers = new RaftAnswers(gate);
+        RaftRpcHandlers answers = new RaftRpcHandlers(gate);
         List.<RpcProcessor<?>>of(
                         new AppendProcessor(executor),
                         new GetFileRequestProcessor(executor),
@@ -47,48 +47,49 @@ public final class RaftAnswers {
     private void register(Listener listener, RpcProcessor<?> processor) {
         @SuppressWarnings("unchecked")
         RpcProcessor<Object> any = (RpcProcessor<Object>) processor;
-        listener.answer(Messages.typeOf(processor.interest()), question -> asked(any, question));
+        listener.answer(Messages.typeOf(processor.interest()), incoming -> asked(any, incoming));
     }
 
-    private void asked(RpcProcessor<Object> processor, Listener.Question question)
+    private void asked(RpcProcessor<Object> processor, Listener.IncomingRequest incoming)
             throws IOException {
-        Message request = Messages.read(Messages.typeOf(processor.interest()), question.body());
-        RpcContext context = new Context(question);
+        Message request = Messages.read(Messages.typeOf(processor.interest()), incoming.body());
+        RpcContext context = new Context(incoming);
         if (request instanceof RequestVoteRequest && !gate.isOpen()) {
             context.sendResponse(
                     ErrorResponse.newBuilder()
                             .setErrorCode(-1)
-                            .setErrorMsg("this node does not vote yet")
+                            .setErrorMsg("this node is not a voter yet")
                             .build());
             return;
         }
         Executor executor =
                 request instanceof AppendEntriesRequest
-                        ? question.link().inOrder()
+                        ? incoming.link().inOrder()
                         : processor.executor();
         try {
             executor.execute(() -> processor.handleRequest(context, request));
         } catch (RejectedExecutionException e) {
-            throw new IOException("this node does not keep up: " + e.getMessage(), e);
+            throw new IOException(
+                    "this node is not keeping up with requests: " + e.getMessage(), e);
         }
     }
 
-    private record Context(Listener.Question question) implements RpcContext {
+    private record Context(Listener.IncomingRequest incoming) implements RpcContext {
 
         @Override
         public void sendResponse(Object response) {
-            question.answer(Messages.typeOf(response), ((Message) response).toByteArray());
+            incoming.answer(Messages.typeOf(response), ((Message) response).toByteArray());
         }
 
-        /// Only the library's own processor for appending asks for it.
+        /// Only the library's own append processor calls this.
         @Override
         public Connection getConnection() {
-            throw new IllegalStateException("a connection has no attributes here");
+            throw new IllegalStateException("connection attributes are not supported");
         }
 
         @Override
         public String getRemoteAddress() {
-            return question.link().toString();
+            return incoming.link().toString();
         }
     }
 }

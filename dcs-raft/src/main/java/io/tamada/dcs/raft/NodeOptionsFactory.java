@@ -13,22 +13,22 @@ import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.RaftNodeOptions;
 import io.tamada.dcs.raft.wire.VoteGate;
 
-/// The consensus library's options: everything durable before it is acknowledged, and little of
-/// everything else.
-final class NodeOptionsOf {
+/// Builds the consensus library's options: every write is durable before it is acknowledged, and
+/// resource use is minimal.
+final class NodeOptionsFactory {
 
     private static final int SEGMENT_BYTES = 1 << 20;
     private static final int QUEUE = 1024;
 
-    /// How often the library looks for readers that it forgot to answer. It takes that from what is
-    /// the random part of an election timeout later, see [RaftNode#startConsensus].
+    /// How often the library checks for reads that it failed to complete. It takes this interval
+    /// from the option that later holds the election timeout jitter; see [RaftNode#startConsensus].
     private static final int FORGOTTEN_READERS_MILLIS = 10_000;
 
-    private NodeOptionsOf() {}
+    private NodeOptionsFactory() {}
 
     static NodeOptions node(
             RaftSettings settings,
-            DataFolder folder,
+            RaftDirectory directory,
             Configuration members,
             StateMachine machine,
             LogStorage log,
@@ -39,9 +39,9 @@ final class NodeOptionsOf {
         RaftNodeOptions options = new RaftNodeOptions(caller, gate);
         options.setInitialConf(members);
         options.setFsm(machine);
-        options.setLogUri(folder.log().toString());
-        options.setRaftMetaUri(folder.meta().toString());
-        options.setSnapshotUri(folder.snapshot().toString());
+        options.setLogUri(directory.log().toString());
+        options.setRaftMetaUri(directory.meta().toString());
+        options.setSnapshotUri(directory.snapshot().toString());
         options.setServiceFactory(new Factory(log));
         options.setElectionTimeoutMs((int) timing.election().toMillis());
         options.setRpcConnectTimeoutMs((int) Math.max(50, timing.heartbeat().toMillis()));
@@ -70,14 +70,14 @@ final class NodeOptionsOf {
         return options;
     }
 
-    /// The one thread on which answers about appended entries are dealt with, in order.
+    /// The single thread that processes append responses in order.
     static FixedThreadsExecutorGroup appenders() {
         return DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 1, "raft-append", QUEUE * 4, true);
     }
 
-    static LogStorage log(DataFolder folder, SegmentLog.Appending appending) {
-        return new SegmentLog(folder.log(), SEGMENT_BYTES, appending);
+    static LogStorage log(RaftDirectory directory, SegmentLog.Appending appending) {
+        return new SegmentLog(directory.log(), SEGMENT_BYTES, appending);
     }
 
     private static final class Factory extends DefaultJRaftServiceFactory {

@@ -21,40 +21,40 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Answers questions at one node: the leader does what is asked, others say who leads.
-final class LeaderDesk {
+/// Handles requests on one node. The leader executes them; other nodes redirect to the leader.
+final class RaftRequestHandler {
 
-    /// An entry of the log is no longer than this, in bytes.
+    /// The maximum size of a log entry, in bytes.
     static final int COMMAND_MAX = 1 << 20;
 
-    private static final String TOO_LATE = "the group did not agree in time";
+    private static final String TOO_LATE = "timed out waiting for a Raft majority";
 
     private final RaftMachine machine;
     private final LogStorage log;
     private volatile @Nullable Node node;
     private volatile boolean damaged;
 
-    /// @param log asked whether this node has one
-    LeaderDesk(RaftMachine machine, LogStorage log) {
+    /// @param log used to check whether this node has a log
+    RaftRequestHandler(RaftMachine machine, LogStorage log) {
         this.machine = machine;
         this.log = log;
     }
 
-    /// This node has a log, though it can't be read.
+    /// Records that this node has a log that cannot be read.
     void hasDamagedLog() {
         damaged = true;
     }
 
-    /// From now on this node takes part.
+    /// Starts serving requests with this node.
     void serve(Node started) {
         node = started;
     }
 
-    /// Blocks until there is an answer, for `millis` at most.
-    Reply answer(Ask ask, int millis) throws InterruptedException {
+    /// Blocks until there is a response, for at most `millis`.
+    Reply answer(RaftRequest ask, int millis) throws InterruptedException {
         Node here = node;
-        if (ask instanceof Ask.Census) {
-            // Who got a snapshot has no entries until the next one comes.
+        if (ask instanceof RaftRequest.Census) {
+            // A node that installed a snapshot has no entries until the next one arrives.
             return new Reply.Census(
                     damaged || log.getLastLogIndex() > 0 || machine.appliedIndex() > 0);
         }
@@ -62,22 +62,21 @@ final class LeaderDesk {
             return new Reply.NotLeader(null);
         }
         LogClock.Leadership leadership = machine.clock().leadership();
-        // Not blocking: while the disk is slow, the library's lock is held for longer than the
-        // caller has.
+        // Do not block: on a slow disk, the library holds its lock beyond the caller's deadline.
         if (leadership == null || !here.isLeader(false)) {
             return new Reply.NotLeader(leader());
         }
         try {
             return switch (ask) {
-                case Ask.Propose(byte[] command, boolean _) ->
+                case RaftRequest.Propose(byte[] command, boolean _) ->
                         propose(here, leadership, command, millis);
-                case Ask.Range(String prefix) -> range(here, prefix, millis);
-                case Ask.Await(long revision, int wait) ->
+                case RaftRequest.Range(String prefix) -> range(here, prefix, millis);
+                case RaftRequest.Await(long revision, int wait) ->
                         changes(revision, Math.min(wait, millis));
-                case Ask.Join(Address who) -> join(here, leadership, who, millis);
-                case Ask.Members _ -> members(here, millis);
-                case Ask.Remove(Address who) -> remove(here, leadership, who, millis);
-                case Ask.Census _ -> new Reply.Census(true);
+                case RaftRequest.Join(Address who) -> join(here, leadership, who, millis);
+                case RaftRequest.Members _ -> members(here, millis);
+                case RaftRequest.Remove(Address who) -> remove(here, leadership, who, millis);
+                case RaftRequest.Census _ -> new Reply.Census(true);
             };
         } catch (TimeoutException _) {
             return new Reply.Failed(TOO_LATE);
@@ -85,11 +84,11 @@ final class LeaderDesk {
             return new Reply.Failed(
                     String.valueOf(e.getCause() == null ? e : e.getCause().getMessage()));
         } catch (IllegalStateException e) {
-            return new Reply.Failed("the node is being stopped");
+            return new Reply.Failed("the Raft node is shutting down");
         }
     }
 
-    /// Who leads as far as this node knows.
+    /// Returns the leader known to this node.
     @Nullable Address leader() {
         return machine.leader();
     }
@@ -101,8 +100,7 @@ final class LeaderDesk {
             return new Reply.Failed(wrong);
         }
         RaftMachine.Proposal proposal = new RaftMachine.Proposal();
-        // The term makes sure that the stamp is not used after the lead was lost and won again, see
-        // LogClock.
+        // The term prevents use of the stamp after leadership was lost and regained; see LogClock.
         here.apply(
                 new Task(
                         CommandCodec.stamped(leadership.stamp(), command),
@@ -111,20 +109,20 @@ final class LeaderDesk {
         return new Reply.Decided(proposal.outcome.get(millis, TimeUnit.MILLISECONDS));
     }
 
-    /// What is in the log must be readable for every member: a garbled command would stop them all.
+    /// Validates a command. An unreadable command in the log would stop every node.
     private static @Nullable String problemOf(byte[] command) {
         if (command.length > COMMAND_MAX) {
-            return "a command of "
+            return "the command has "
                     + command.length
-                    + " bytes, and at most "
+                    + " bytes, which exceeds the limit of "
                     + COMMAND_MAX
-                    + " are possible";
+                    + " bytes";
         }
         try {
             CommandCodec.read("it", command, CommandCodec::command);
             return null;
         } catch (IOException e) {
-            return "a garbled command: " + e.getMessage();
+            return "invalid command: " + e.getMessage();
         }
     }
 
@@ -134,8 +132,8 @@ final class LeaderDesk {
         return new Reply.Entries(machine.range(prefix));
     }
 
-    /// Waits until a majority has confirmed that this node leads, and until what was committed
-    /// before is applied here.
+    /// Waits until a majority has confirmed this node as leader, and all earlier commits are
+    /// applied here.
     private static long readIndex(Node here, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Long> confirmed = new CompletableFuture<>();
@@ -184,8 +182,8 @@ final class LeaderDesk {
                         .toList());
     }
 
-    /// The leader hears of a majority, or it would not lead any more: what is left without one that
-    /// it does not hear of has a majority all the more.
+    /// Removes only an unreachable voter. The leader is in contact with a majority, so the
+    /// remaining voters still have one.
     private Reply remove(Node here, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         PeerId peer = peer(who);
@@ -193,7 +191,7 @@ final class LeaderDesk {
             return new Reply.Decided(
                     new Outcome.Refused(
                             who
-                                    + " takes part: stop it first, or it would only ask to be added again"));
+                                    + " is still an active voter; stop it first, or it will rejoin the group"));
         }
         if (here.listPeers().contains(peer)) {
             agree(done -> here.removePeer(peer, done), millis);
@@ -207,15 +205,15 @@ final class LeaderDesk {
         return new PeerId(address.host(), address.port());
     }
 
-    /// The library lists members as they will be once a change is committed, and a change that
-    /// isn't can still be lost with its leader. What is proposed now is committed after it, or not
-    /// at all.
+    /// Waits for pending membership changes. The library lists the members of an uncommitted
+    /// change, which can still be lost with its leader. A command proposed now commits after that
+    /// change or not at all.
     private void settle(Node here, LogClock.Leadership leadership, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         var _ = propose(here, leadership, Ticker.TICK, millis);
     }
 
-    /// Asks for a change of the members and waits until it is committed.
+    /// Requests a membership change and waits until it is committed.
     private static void agree(Consumer<Closure> change, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Boolean> agreed = new CompletableFuture<>();

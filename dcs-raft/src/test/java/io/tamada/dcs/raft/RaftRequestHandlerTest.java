@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LeaderDeskTest {
+class RaftRequestHandlerTest {
 
     static final Address SELF = new Address("127.0.0.1", 7);
 
@@ -95,20 +95,21 @@ class LeaderDeskTest {
     void whoHasASnapshotAndNoEntriesYetKnowsThatThereIsAGroup() throws Exception {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         SegmentLog log = new SegmentLog(folder.resolve("log"), 1 << 20, (_, _) -> {});
-        LeaderDesk desk = new LeaderDesk(machine, log);
-        assertThat(desk.answer(new Ask.Census(), 1)).isEqualTo(new Reply.Census(false));
+        RaftRequestHandler handler = new RaftRequestHandler(machine, log);
+        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new Reply.Census(false));
         SnapshotFile.write(folder, CommandCodec.written(new KvMachine()::save));
         assertThat(machine.onSnapshotLoad(new Received(folder))).isTrue();
-        assertThat(desk.answer(new Ask.Census(), 1)).isEqualTo(new Reply.Census(true));
+        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new Reply.Census(true));
     }
 
     /// The library holds its lock while it waits for the disk, and who asks has a deadline.
     @Test
     void whoLeadsIsSaidWithoutTheLibrarysLock() throws Exception {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
-        LeaderDesk desk =
-                new LeaderDesk(machine, new SegmentLog(folder.resolve("log"), 1, (_, _) -> {}));
-        desk.serve(
+        RaftRequestHandler handler =
+                new RaftRequestHandler(
+                        machine, new SegmentLog(folder.resolve("log"), 1, (_, _) -> {}));
+        handler.serve(
                 (Node)
                         Proxy.newProxyInstance(
                                 Node.class.getClassLoader(),
@@ -119,14 +120,15 @@ class LeaderDeskTest {
                                     return false;
                                 }));
         machine.onLeaderStart(1);
-        assertThat(desk.answer(new Ask.Range(""), 1)).isEqualTo(new Reply.NotLeader(SELF));
+        assertThat(handler.answer(new RaftRequest.Range(""), 1))
+                .isEqualTo(new Reply.NotLeader(SELF));
         machine.onLeaderStop(null);
-        assertThat(desk.leader()).isNull();
+        assertThat(handler.leader()).isNull();
         LeaderChangeContext other =
                 new LeaderChangeContext(new PeerId("127.0.0.1", 8), 2, Status.OK());
         machine.onStartFollowing(other);
-        assertThat(desk.leader()).isEqualTo(new Address("127.0.0.1", 8));
+        assertThat(handler.leader()).isEqualTo(new Address("127.0.0.1", 8));
         machine.onStopFollowing(other);
-        assertThat(desk.leader()).isNull();
+        assertThat(handler.leader()).isNull();
     }
 }

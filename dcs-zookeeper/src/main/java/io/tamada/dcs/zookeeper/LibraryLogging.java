@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Keeps the libraries' own log lines away, unless somebody has set a level for them: they report
-/// each connection at length, and each refused one as an error.
-final class LibraryNoise {
+/// Disables the ZooKeeper and Curator loggers unless a level is configured for them. They log every
+/// connection in detail, and every refused connection as an error.
+final class LibraryLogging {
 
-    /// Held here, because the logging system forgets loggers that nobody holds, with their level.
+    /// Strong references, because java.util.logging discards unreferenced loggers and their levels.
     private static final List<Logger> LIBRARIES =
             List.of(
                     Logger.getLogger("org.apache.zookeeper"),
                     Logger.getLogger("org.apache.curator"));
 
-    private LibraryNoise() {}
+    private LibraryLogging() {}
 
-    static void quieten() {
+    static void disableByDefault() {
         for (Logger library : LIBRARIES) {
             if (library.getLevel() == null) {
                 library.setLevel(Level.OFF);

@@ -5,36 +5,40 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Lets one node's leader give its signs of life more rarely than was configured when the node
-/// started. The consensus library can't change that, but has its timers from here.
-public class Pace {
+/// Lets a node send heartbeats less often than was configured at startup. The consensus library
+/// cannot change the interval, but gets its timers from this class.
+public class HeartbeatScaler {
 
     /// The pace of the node that is being started on this thread.
-    public static final ScopedValue<Pace> OF_NODE = ScopedValue.newInstance();
+    public static final ScopedValue<HeartbeatScaler> OF_NODE = ScopedValue.newInstance();
 
-    private final long signMillis;
+    private final long heartbeatMillis;
     private volatile double stretch = 1;
 
-    /// @param sign the configured time between two signs of life
-    public Pace(Duration sign) {
-        this.signMillis = sign.toMillis();
+    /// Creates a pace.
+    ///
+    /// @param heartbeat the configured heartbeat interval
+    public HeartbeatScaler(Duration heartbeat) {
+        this.heartbeatMillis = heartbeat.toMillis();
     }
 
-    /// From now on signs of life come so many times rarer.
+    /// Multiplies the heartbeat interval by this factor from now on.
     public void stretch(double times) {
         stretch = times;
     }
 
-    /// A time of the leader's own that goes with the signs.
+    /// Scales a leader timer that depends on the heartbeat interval.
     long stretched(long delay) {
         return (long) (delay * stretch);
     }
 
-    /// What is due within the time between two signs is the next sign, or the next try to reach a
-    /// member; all else takes longer and is left as it is.
+    /// Extends a delay of at most one heartbeat interval, which is the next heartbeat or the next
+    /// attempt to reach a node. Longer delays are unchanged.
     private long paced(long delay, TimeUnit unit) {
         long millis = unit.toMillis(delay);
-        return millis > signMillis ? millis : millis + stretched(signMillis) - signMillis;
+        return millis > heartbeatMillis
+                ? millis
+                : millis + stretched(heartbeatMillis) - heartbeatMillis;
     }
 
     Scheduler of(Scheduler timers) {

@@ -6,14 +6,14 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 
-/// A node that goes on after its disk was full.
+/// A Raft node that recovers from a full disk.
 ///
-/// When what must not be forgotten can't be written, the consensus library stops a node for good:
-/// what is on its disk is known only when it is read again. So such a node is opened anew as soon
-/// as there is room. Until then its questions are answered by the others.
-final class LastingNode implements Asking, AutoCloseable {
+/// If a durable write fails, the consensus library stops the node permanently, because the state on
+/// disk is unknown until it is read again. This class reopens the node as soon as there is free
+/// space. Until then, the other nodes serve its requests.
+final class RecoveringNode implements RaftRequestSender, AutoCloseable {
 
-    private static final System.Logger LOG = System.getLogger(LastingNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(RecoveringNode.class.getName());
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
@@ -24,18 +24,18 @@ final class LastingNode implements Asking, AutoCloseable {
     private Duration pause = PAUSE;
     private boolean closed;
 
-    private LastingNode(RaftSettings settings, Network network, TimeSource time) {
+    private RecoveringNode(RaftSettings settings, Network network, TimeSource time) {
         this.settings = settings;
         this.network = network;
         this.time = time;
         this.node = open();
     }
 
-    /// Takes folder and port, and starts.
+    /// Locks the directory, binds the port and starts the node.
     ///
-    /// @throws IllegalArgumentException when one of them cannot be had, with what to do
-    static LastingNode open(RaftSettings settings, Network network, TimeSource time) {
-        return new LastingNode(settings, network, time);
+    /// @throws IllegalArgumentException if either is unavailable; the message includes the fix
+    static RecoveringNode open(RaftSettings settings, Network network, TimeSource time) {
+        return new RecoveringNode(settings, network, time);
     }
 
     private RaftNode open() {
@@ -47,8 +47,8 @@ final class LastingNode implements Asking, AutoCloseable {
                 () -> Thread.ofVirtual().name("raft-revival").start(() -> revive(opened)));
     }
 
-    /// @param openedNanos when the node began that is broken now: one that never lasts is opened
-    ///   less and less often
+    /// @param openedNanos when the failed node was opened; a node that keeps failing is reopened
+    ///   with increasing delays
     private void revive(long openedNanos) {
         boolean lasted = time.nanos() - openedNanos > PAUSE_MAX.toNanos();
         Duration next = lasted ? PAUSE : pause;
@@ -62,7 +62,7 @@ final class LastingNode implements Asking, AutoCloseable {
         }
     }
 
-    /// @return false when there is no room yet
+    /// @return false if the node cannot be reopened yet, for example for lack of disk space
     private synchronized boolean isReplaced() {
         if (closed) {
             return true;
@@ -75,7 +75,7 @@ final class LastingNode implements Asking, AutoCloseable {
         }
         try {
             node = open();
-            LOG.log(System.Logger.Level.INFO, "this raft node was opened anew");
+            LOG.log(System.Logger.Level.INFO, "raft: node restarted");
             return true;
         } catch (IllegalArgumentException e) {
             LOG.log(System.Logger.Level.WARNING, e.getMessage());
@@ -88,7 +88,7 @@ final class LastingNode implements Asking, AutoCloseable {
     }
 
     @Override
-    public Reply ask(Ask ask, Deadline by) throws InterruptedException {
+    public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
         return node.client().ask(ask, by);
     }
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DataFolderTest {
+class RaftDirectoryTest {
 
     private static final Address SELF = new Address("127.0.0.1", 7);
 
@@ -19,7 +19,7 @@ class DataFolderTest {
 
     @Test
     void aDamagedSnapshotIsSetAsideAsAWhole() throws Exception {
-        try (DataFolder folder = DataFolder.open(base, SELF)) {
+        try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             for (int index : new int[] {9, 10}) {
                 SnapshotFile.write(
                         Files.createDirectories(folder.snapshot().resolve("snapshot_" + index)),
@@ -44,12 +44,12 @@ class DataFolderTest {
     @Test
     void supersededDataOutlastsLaterDamage() throws Exception {
         GroupId id = new GroupId(0x2a);
-        try (DataFolder folder = DataFolder.open(base, SELF)) {
+        try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             Files.writeString(Files.createDirectories(folder.meta()).resolve("term"), "7");
             folder.saveGroupId(id);
             folder.markSuperseded(id);
         }
-        try (DataFolder folder = DataFolder.open(base, SELF)) {
+        try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             assertThat(folder.damage()).contains("another group");
             assertThat(folder.groupId()).isEqualTo(GroupId.NONE);
             Path kept = folder.setAside();
@@ -65,7 +65,7 @@ class DataFolderTest {
 
     @Test
     void whatWasNotSetAsideAsAWholeBeforeACrashIsNotUsed() throws Exception {
-        try (DataFolder folder = DataFolder.open(base, SELF)) {
+        try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             Files.createDirectories(folder.meta());
             assertThat(folder.damage()).isNull();
             Files.createFile(folder.log().resolveSibling("given-up"));

@@ -6,27 +6,27 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Does one thing after the other, on a thread that is there only while there is something to do.
-final class InOrder implements Executor {
+/// Runs tasks in order, on a thread that exists only while there are tasks.
+final class SerialExecutor implements Executor {
 
-    /// More than a leader sends without waiting for answers.
+    /// More than a leader sends without waiting for responses.
     private static final int WAITING_MAX = 512;
 
     private final String name;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean working;
 
-    InOrder(String name) {
+    SerialExecutor(String name) {
         this.name = name;
     }
 
-    /// Returns at once.
+    /// Queues a task without blocking.
     ///
-    /// @throws RejectedExecutionException when too much waits
+    /// @throws RejectedExecutionException if the queue is full
     @Override
     public synchronized void execute(Runnable task) {
         if (waiting.size() >= WAITING_MAX) {
-            throw new RejectedExecutionException(WAITING_MAX + " requests wait");
+            throw new RejectedExecutionException(WAITING_MAX + " requests are queued");
         }
         waiting.add(task);
         if (!working) {
