@@ -12,7 +12,7 @@
   <artifactId>tamada-benchmarks</artifactId>
 
   <name>Tamada benchmarks</name>
-  <description>What single steps take: JMH benchmarks, not published; dev/microbenchmark runs them</description>
+  <description>JMH microbenchmarks, run by dev/microbenchmark. Not published</description>
 
   <properties>
     <module.name>io.tamada.benchmarks</module.name>

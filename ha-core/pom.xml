@@ -12,7 +12,7 @@
   <artifactId>tamada-ha-core</artifactId>
 
   <name>Tamada HA core</name>
-  <description>The failover engine: domain model, store SPI, pure policy, loop and ports; nothing but the JDK at run time</description>
+  <description>The failover engine: domain model, DCS SPI, policy and HA loop. Depends only on the JDK at run time</description>
 
   <properties>
     <module.name>io.tamada.ha</module.name>

@@ -12,7 +12,7 @@
   <artifactId>tamada-simulator</artifactId>
 
   <name>Tamada simulator</name>
-  <description>The production engine under simulated time, store, network and PostgreSQL</description>
+  <description>The production engine with simulated time, DCS, network and PostgreSQL</description>
 
   <properties>
     <module.name>io.tamada.simulator</module.name>

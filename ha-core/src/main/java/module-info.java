@@ -1,5 +1,5 @@
-/// The engine of Tamada: domain values, the store contract, the pure failover policy and the loop
-/// that carries it out. Depends on nothing but the JDK.
+/// The Tamada HA engine: the domain model, the DCS interface, the pure failover policy and the loop
+/// that executes it. Depends only on the JDK.
 module io.tamada.ha {
     requires static org.jspecify;
 

@@ -68,7 +68,7 @@ public final class ManyClusters {
         List<Long> reads = all.readUntilInputEnds();
         reads.sort(null);
         System.out.printf(
-                "%d leaders lost their lease; %d reads: half within %.1f ms, 99%% within %.1f ms%n",
+                "%d leaders lost their lease; %d reads: median %.1f ms, 99th percentile %.1f ms%n",
                 all.leasesLost.get(),
                 reads.size(),
                 reads.get(reads.size() / 2) / 1e6,

@@ -8,62 +8,62 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.runtime.Engine;
-import io.tamada.ha.runtime.World;
+import io.tamada.ha.runtime.EngineContext;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a cluster: keeps its PostgreSQL where it belongs.
+/// A cluster member that manages one PostgreSQL instance.
 ///
-/// This is the low-level API; `TamadaNode` of `tamada-node` builds a complete, fenced member.
+/// This is the low-level API. `TamadaNode` in `tamada-node` builds a complete member with fencing.
 ///
-/// Made by [#builder()]. Owns the store, the PostgreSQL control, the peer client and the watchdog
-/// it was given, and closes them when it has ended.
+/// Create an agent with [#builder()]. The agent owns the DCS client, the PostgreSQL control, the
+/// peer client and the watchdog, and closes them when it terminates.
 public final class HaAgent implements HaNode, AutoCloseable {
 
-    private final World world;
+    private final EngineContext context;
     private final Engine engine;
 
-    HaAgent(World world, MemberSettings member, String software) {
-        this.world = world;
-        this.engine = new Engine(world, member, software);
+    HaAgent(EngineContext context, MemberSettings member, String software) {
+        this.context = context;
+        this.engine = new Engine(context, member, software);
     }
 
     public static HaAgentBuilder builder() {
         return new HaAgentBuilder();
     }
 
-    /// Starts the engine's threads and returns at once. Calling it twice is a bug.
+    /// Starts the engine threads and returns immediately. Must be called at most once.
     public void start() {
         engine.start();
     }
 
-    /// Asks the agent to end as on SIGTERM: PostgreSQL is stopped cleanly and the lease given back,
-    /// unless the cluster is paused. Returns at once; see [#ended()].
+    /// Requests a graceful shutdown, as SIGTERM does. Unless the cluster is paused, the agent stops
+    /// PostgreSQL cleanly and releases the leader lease. Returns immediately; see [#ended()].
     public void stop() {
         engine.leave();
     }
 
-    /// Completes with the exit code when the engine has ended, on its own or because it was asked
-    /// to: 0 after [#stop()], 4 after errors of the engine's own, 1 when a new start would change
-    /// nothing. Everything is closed by then, and nothing is written to the store any more.
+    /// Completes with the exit code when the engine terminates: 0 after [#stop()], 4 after internal
+    /// errors, and 1 if a restart would not help. By then all resources are closed, and the agent
+    /// no longer writes to the DCS.
     public CompletionStage<Integer> ended() {
         return engine.ended();
     }
 
-    /// Uses other local settings from now on: tags, addresses, what may be removed. PostgreSQL's
-    /// configuration is written again.
+    /// Applies new local settings, such as tags, addresses and the options for removing data, and
+    /// rewrites the PostgreSQL configuration.
     public void reload(MemberSettings member) {
         engine.reload(member);
     }
 
-    /// Ends without touching PostgreSQL or the store: as if the process had been killed. A primary
-    /// then keeps accepting writes unless a watchdog stops it.
+    /// Terminates the agent without changing PostgreSQL or the DCS, as if the process had been
+    /// killed. A primary keeps accepting writes unless a watchdog stops it.
     ///
-    /// After [#stop()] it instead waits until PostgreSQL has stopped and the lease is released, for
-    /// at most ten minutes.
+    /// If [#stop()] was called first, this method instead waits up to ten minutes for PostgreSQL to
+    /// stop and the lease to be released.
     @Override
     public void close() {
         engine.close();
@@ -71,7 +71,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
 
     @Override
     public boolean isFenced() {
-        return world.watchdog().isFencing();
+        return context.watchdog().isFencing();
     }
 
     @Override
@@ -95,10 +95,10 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return switch (status.settings().failsafe()) {
             case OFF -> new FailsafeReply.Off();
             case ALL, QUORUM -> {
-                // Who holds the lease may be a standby on its way to promotion: it must not consent
-                // to another.
+                // The lease holder may be a standby that is being promoted. It must not consent to
+                // another primary.
                 if (status.postgres() instanceof LocalPostgres.Primary
-                        || status.isLeaderAt(world.time().nanos())) {
+                        || status.isLeaderAt(context.time().nanos())) {
                     yield new FailsafeReply.Leading();
                 }
                 Duration lasts = ping.lasts();
@@ -110,12 +110,12 @@ public final class HaAgent implements HaNode, AutoCloseable {
         };
     }
 
-    /// What the list in the store demands, not what the configuration says: a vote is due while
-    /// anybody goes by it.
+    /// Votes regardless of the local configuration. The failsafe list in the DCS determines whether
+    /// votes are required, and other members may still rely on it.
     @Override
     public FailsafeReply vote(PeerClient.Candidacy candidacy) {
         HaStatus status = status();
-        return status.isLeaderAt(world.time().nanos())
+        return status.isLeaderAt(context.time().nanos())
                 ? new FailsafeReply.Leading()
                 : reply(status, engine.vote(candidacy));
     }
@@ -132,7 +132,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
 
     @Override
     public void wake(WakeReason reason) {
-        world.mailbox().post(reason);
+        context.mailbox().post(reason);
     }
 
     @Override
@@ -152,16 +152,16 @@ public final class HaAgent implements HaNode, AutoCloseable {
 
     @Override
     public DistributedConfigStore store() {
-        return world.store();
+        return context.store();
     }
 
     @Override
     public PeerClient peers() {
-        return world.peers();
+        return context.peers();
     }
 
     @Override
     public TimeSource time() {
-        return world.time();
+        return context.time();
     }
 }

@@ -13,8 +13,8 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.runtime.EngineContext;
 import io.tamada.ha.runtime.WakeUpQueue;
-import io.tamada.ha.runtime.World;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -22,8 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Puts an agent together. What has a natural default has one; the rest is asked for by name when
-/// it is missing.
+/// Builds an [HaAgent]. Components without a default are required.
 public final class HaAgentBuilder {
 
     private @Nullable String scope;
@@ -42,91 +41,94 @@ public final class HaAgentBuilder {
 
     HaAgentBuilder() {}
 
-    /// The cluster's name.
+    /// Sets the cluster name. Required.
     public HaAgentBuilder scope(String value) {
         scope = value;
         return this;
     }
 
-    /// Who this member is, and what it may do.
+    /// Sets the name, addresses and options of this member. Required.
     public HaAgentBuilder member(MemberSettings value) {
         member = value;
         return this;
     }
 
-    /// Where the cluster's state is kept. Closed by the agent.
+    /// Sets the DCS that holds the cluster state. Required. The agent closes it.
     public HaAgentBuilder store(DistributedConfigStore value) {
         store = value;
         return this;
     }
 
-    /// The local PostgreSQL. Closed by the agent, which leaves the server itself as it is.
+    /// Sets the control of the local PostgreSQL instance. Required. The agent closes it, which does
+    /// not stop the server.
     public HaAgentBuilder postgres(PostgresControl value) {
         postgres = value;
         return this;
     }
 
-    /// How other members are asked. Closed by the agent.
+    /// Sets the client for requests to other members. Required. The agent closes it.
     public HaAgentBuilder peers(PeerClient value) {
         peers = value;
         return this;
     }
 
-    /// Default: none.
+    /// Sets the watchdog. Default: none.
     public HaAgentBuilder watchdog(Watchdog value) {
         watchdog = value;
         return this;
     }
 
-    /// Default: the machine's clocks.
+    /// Sets the time source. Default: the system clocks.
     public HaAgentBuilder time(TimeSource value) {
         time = value;
         return this;
     }
 
-    /// Default: virtual threads.
+    /// Sets the thread factory. Default: virtual threads.
     public HaAgentBuilder threads(Threads value) {
         threads = value;
         return this;
     }
 
-    /// Default: queues on this agent's clock. For simulations.
+    /// Sets the mailbox factory, for simulations. Default: queues that use the agent's time source.
     public HaAgentBuilder mailboxes(Supplier<Mailbox> value) {
         mailboxes = value;
         return this;
     }
 
-    /// Default: [HaPolicy]. For recorders, and for tests of the tests.
+    /// Sets the policy, for recording and mutation testing. Default: [HaPolicy].
     public HaAgentBuilder policy(Function<Observation, Step> value) {
         policy = value;
         return this;
     }
 
-    /// The dynamic configuration to begin with: what a new cluster gets, and what is in force until
-    /// the store was read.
+    /// Sets the initial dynamic configuration. It is used to bootstrap a new cluster, and applies
+    /// until the DCS has been read.
     public HaAgentBuilder config(ConfigDocument value) {
         config = value;
         return this;
     }
 
-    /// Where the journal goes besides memory. Default: nowhere.
+    /// Sets an additional destination for the in-memory journal. Default: none.
     public HaAgentBuilder journal(JournalSink value) {
         journal = value;
         return this;
     }
 
-    /// What the member's key says it is, for instance `tamada 0.1.0`.
+    /// Sets the software name and version published in the member key, for example `tamada 0.1.0`.
     public HaAgentBuilder software(String value) {
         software = value;
         return this;
     }
 
-    /// @throws IllegalStateException when something is missing that has no default
+    /// Builds the agent without starting it.
+    ///
+    /// @throws IllegalStateException if a required component is missing
     public HaAgent build() {
         MemberSettings me = needed(member, "member");
         DistributedConfigStore dcs = needed(store, "store");
         TimeSource clock = time;
-        // After a sleep of the machine the lease counts at once; whatever else, when it is noticed.
+        // After a host suspend, the lease must be checked at once. Other wake-ups can wait longer.
         Supplier<Mailbox> boxes =
                 mailboxes != null
                         ? mailboxes
@@ -135,8 +137,8 @@ public final class HaAgentBuilder {
                 mailboxes != null ? mailboxes.get() : new WakeUpQueue(clock, Duration.ofSeconds(1));
         LeaseKeeper keeper =
                 new LeaseKeeper(dcs, clock, ClusterSettings.of(config).timings().ttl());
-        World world =
-                new World(
+        EngineContext context =
+                new EngineContext(
                         needed(scope, "scope"),
                         me.name(),
                         dcs,
@@ -152,12 +154,15 @@ public final class HaAgentBuilder {
                         policy,
                         journal,
                         config);
-        return new HaAgent(world, me, software);
+        return new HaAgent(context, me, software);
     }
 
     private static <T> T needed(@Nullable T value, String name) {
         if (value == null) {
-            throw new IllegalStateException("an agent needs " + name + "(…)");
+            throw new IllegalStateException(
+                    "cannot build the agent: a required component is missing; call "
+                            + name
+                            + "(…)");
         }
         return value;
     }

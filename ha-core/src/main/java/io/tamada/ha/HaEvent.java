@@ -6,8 +6,8 @@ import io.tamada.ha.model.PostgresState;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Something that happened to a member. Keep a default branch when you switch over it: new kinds
-/// come with releases.
+/// An event on a member. New event types may be added in any release, so keep a default branch in a
+/// switch.
 public sealed interface HaEvent {
 
     Instant at();
@@ -16,7 +16,9 @@ public sealed interface HaEvent {
 
     record StateChanged(Instant at, PostgresState before, PostgresState after) implements HaEvent {}
 
-    /// @param leader null when nobody leads now
+    /// The leader changed.
+    ///
+    /// @param leader the new leader; null if the cluster has none
     record LeaderChanged(Instant at, @Nullable MemberName leader) implements HaEvent {}
 
     record LeaseAcquired(Instant at) implements HaEvent {}
@@ -25,17 +27,18 @@ public sealed interface HaEvent {
 
     record TaskEnded(Instant at, String title, String result) implements HaEvent {}
 
-    /// The deciding rule changed.
+    /// A different rule made the latest decision.
     record Decided(Instant at, String rule, String decision) implements HaEvent {}
 
-    /// The dynamic configuration in force changed.
+    /// The effective dynamic configuration changed.
     record ConfigChanged(Instant at, io.tamada.ha.model.ClusterSettings settings)
             implements HaEvent {}
 
-    /// What a member publishes changed, this one included.
+    /// The published role or state of a member changed. Also sent for the local member.
     ///
-    /// @param role its word; null when the member is gone
-    /// @param state its word, `streaming` for a standby that does; null when the member is gone
+    /// @param role the published role; null if the member has left
+    /// @param state the published state, or `streaming` for a streaming standby; null if the member
+    ///   has left
     record MemberChanged(Instant at, MemberName name, @Nullable String role, @Nullable String state)
             implements HaEvent {}
 

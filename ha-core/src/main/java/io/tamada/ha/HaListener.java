@@ -1,6 +1,6 @@
 package io.tamada.ha;
 
-/// Is told of events, in order, on the engine's thread: must return at once. What it throws is
+/// Receives events in order on the engine thread, and must return immediately. Exceptions are
 /// logged and ignored.
 @FunctionalInterface
 public interface HaListener {

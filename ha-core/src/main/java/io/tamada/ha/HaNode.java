@@ -11,50 +11,50 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// A running member, as REST and embedders see it. [HaAgent] is the real one.
+/// A running member, as seen by the REST API and by embedding applications. Implemented by
+/// [HaAgent].
 ///
-/// Nothing here waits for the engine: reads come from a published snapshot, requests are handed
-/// over.
+/// Except for [#freshStatus], no method waits for the engine: reads use a published snapshot, and
+/// requests are queued.
 public interface HaNode {
 
-    /// The snapshot of the last turn.
+    /// Returns the snapshot of the last HA cycle.
     HaStatus status();
 
-    /// A snapshot of a turn that began after this call, for a peer that is about to compare
-    /// positions. Wakes the engine and waits for it, but no longer than `atMost`: then the last
-    /// snapshot has to do.
+    /// Returns the snapshot of an HA cycle that started after this call, for a peer that compares
+    /// WAL positions. Wakes the engine and waits up to `atMost`, then falls back to the last
+    /// snapshot.
     HaStatus freshStatus(Duration atMost) throws InterruptedException;
 
-    /// Hands a request to the engine; the stage completes when it is done or refused.
+    /// Queues a request for the engine. The stage completes when the request is done or refused.
     CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request);
 
-    /// A primary without a store asks whether it may go on. Answers at once.
+    /// Handles a failsafe request from a primary that cannot reach the DCS. Returns immediately.
     FailsafeReply failsafe(PeerClient.FailsafePing ping);
 
-    /// A member wants to take over where a majority decides, and asks for this member's vote.
-    /// Answers at once.
+    /// Handles a vote request from a failover candidate in quorum failsafe mode. Returns
+    /// immediately.
     FailsafeReply vote(PeerClient.Candidacy candidacy);
 
-    /// Asks the engine to look at the world now, for instance after something was written to the
-    /// store.
+    /// Starts an HA cycle now, for example after a write to the DCS.
     void wake(WakeReason reason);
 
-    /// The newest journal entries, oldest first.
+    /// Returns the newest journal entries, oldest first.
     List<JournalEntry> journal(int most);
 
-    /// The newest decisions with all that they were made from, oldest first. Fewer are kept than
-    /// journal entries.
+    /// Returns the newest decisions with their complete input, oldest first. Fewer of these are
+    /// retained than journal entries.
     default List<RecordedDecision> recorded(int most) {
         return List.of();
     }
 
-    /// Tells a listener of events until the subscription is closed.
+    /// Sends events to a listener until the subscription is closed.
     Subscription listen(HaListener listener);
 
-    /// The cluster's store, for commands that concern the whole cluster.
+    /// Returns the DCS, for cluster-wide operations.
     DistributedConfigStore store();
 
-    /// How to ask the other members.
+    /// Returns the client for requests to other members.
     PeerClient peers();
 
     TimeSource time();
@@ -65,19 +65,21 @@ public interface HaNode {
         return true;
     }
 
-    /// Answer to a primary's question, or to a candidate's.
+    /// The response to a failsafe request or a vote request.
     sealed interface FailsafeReply {
 
-        /// @param position our WAL position; null when unknown
+        /// The request is accepted.
+        ///
+        /// @param position the local WAL position; null if unknown
         record Accepted(@Nullable Lsn position) implements FailsafeReply {}
 
         /// Failsafe mode is off.
         record Off() implements FailsafeReply {}
 
-        /// We run as a primary ourselves.
+        /// This member is a primary or holds the leader lease.
         record Leading() implements FailsafeReply {}
 
-        /// Our word binds us to another.
+        /// This member is bound by a consent or vote that it gave to another member.
         record Bound(String reason) implements FailsafeReply {}
     }
 }

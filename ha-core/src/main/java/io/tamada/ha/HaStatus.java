@@ -14,40 +14,40 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent knew and did at the end of its last turn: one immutable snapshot for REST, metrics
-/// and embedders. In the middle of a turn there is another one as soon as this member leads or
-/// doesn't any more, or its server has become another kind of server.
+/// An immutable snapshot of the agent at the end of its last HA cycle, for the REST API, metrics
+/// and embedding applications. A snapshot is also published during a cycle when the member gains or
+/// loses leadership, or when the server state changes.
 ///
-/// Readings named `…Nanos` are of the agent's [io.tamada.ha.time.TimeSource].
+/// Components named `…Nanos` are readings of the agent's [io.tamada.ha.time.TimeSource].
 ///
-/// @param scope the cluster's name
-/// @param member this member's configuration
-/// @param tags the tags in force, with those that a running restart lays over them
-/// @param settings the dynamic configuration in force
-/// @param view what the store last said; null before the first contact
-/// @param viewAtNanos when that was
-/// @param storeSeenAt the same on the wall; null before the first contact
-/// @param storeReachable the last read was answered
-/// @param postgres the last look at PostgreSQL
-/// @param state the word to publish
-/// @param role the word to publish
-/// @param systemId null while unknown
-/// @param leaseEdgeNanos until when this member may believe that it leads; null when it doesn't
-/// @param failsafeActive a primary that goes on by consent, or a standby that gave it, while the
-///   store is silent
-/// @param watchdogFailed a watchdog is required and can't be had, the disks are full or broken, or
-///   the data has diverged: members of every version take it for "may not lead"
-/// @param alarm what this member can't mend by itself, with what to do; null when there is nothing
-/// @param generation the lease after whose end our WAL receiver was stopped, so that our position
-///   is final; null while it may still grow
-/// @param task title of the running task; null when none
-/// @param taskDetail how far it is
-/// @param rule the rule that decided last
-/// @param decision that decision in words
-/// @param turnAtNanos when the last turn ended
-/// @param nextTurnNanos when the next one begins at the latest
-/// @param decisionsByRule how often each rule decided since the start
-/// @param turnTimes what the turns before this one took
+/// @param scope the cluster name
+/// @param member the local configuration
+/// @param tags the effective tags, including temporary overrides during a restart
+/// @param settings the effective dynamic configuration
+/// @param view the last state read from the DCS; null before the first read
+/// @param viewAtNanos when that state was read
+/// @param storeSeenAt the same as wall-clock time; null before the first read
+/// @param storeReachable whether the last DCS read succeeded
+/// @param postgres the result of the last PostgreSQL probe
+/// @param state the state to publish
+/// @param role the role to publish
+/// @param systemId null if unknown
+/// @param leaseEdgeNanos when this member's leadership expires; null if it is not the leader
+/// @param failsafeActive whether the DCS is unreachable and this member is a primary that runs by
+///   failsafe consent, or a standby that gave consent
+/// @param watchdogFailed whether a required watchdog is unavailable, storage is full or faulty, or
+///   the data has diverged; members of all versions treat this as "cannot be promoted"
+/// @param alarm a problem that needs an operator, with the action to take; null if there is none
+/// @param generation the lease whose end caused the WAL receiver to be stopped, which makes the WAL
+///   position final; null while the position can still advance
+/// @param task the title of the running task; null if there is none
+/// @param taskDetail the progress of that task
+/// @param rule the ID of the rule that made the last decision
+/// @param decision the message of that decision
+/// @param turnAtNanos when the last cycle ended
+/// @param nextTurnNanos the latest start of the next cycle
+/// @param decisionsByRule the number of decisions per rule since startup
+/// @param turnTimes the time spent in previous cycles
 public record HaStatus(
         String scope,
         MemberSettings member,
@@ -81,13 +81,12 @@ public record HaStatus(
         decisionsByRule = Map.copyOf(decisionsByRule);
     }
 
-    /// True while this member holds the leader lease, or leads by consent of the others, at a
-    /// reading of the clock.
+    /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.
     public boolean isLeaderAt(long nowNanos) {
         return leaseEdgeNanos != null && leaseEdgeNanos - nowNanos > 0;
     }
 
-    /// True while what the store last said is no older than the ttl.
+    /// Whether the last state read from the DCS is younger than `ttl` at the given time.
     public boolean isViewFreshAt(long nowNanos) {
         return view != null && nowNanos - viewAtNanos < settings.timings().ttl().toNanos();
     }

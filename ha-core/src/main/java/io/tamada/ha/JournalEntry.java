@@ -3,17 +3,18 @@ package io.tamada.ha;
 import java.time.Instant;
 import java.util.List;
 
-/// One decision: what was seen, which rule fired, why the alternatives did not, what came of it.
+/// One decision: its input, the rule that fired, the rejected alternatives and the outcome.
 ///
-/// @param sequence counts up; goes on after a restart of the agent where the journal is kept in a
-///   file
-/// @param at wall time
-/// @param seen a digest of the observation
-/// @param rule the deciding rule
-/// @param decision in words
-/// @param because sentences about what was considered and set aside; for a race one per candidate
-/// @param outcome what came of it
-/// @param times how many turns in a row ended alike
+/// @param sequence an increasing number; continues across agent restarts if the journal is kept in
+///   a file
+/// @param at the wall-clock time
+/// @param seen a summary of the observation
+/// @param rule the ID of the rule that fired
+/// @param decision the message of the decision
+/// @param because the alternatives considered and why they were rejected; one per candidate in a
+///   leader race
+/// @param outcome the result of executing the decision
+/// @param times the number of consecutive HA cycles with the same decision
 public record JournalEntry(
         long sequence,
         Instant at,

@@ -2,22 +2,23 @@ package io.tamada.ha;
 
 import java.util.List;
 
-/// Where the journal goes besides memory, for instance a file.
+/// An additional destination for the in-memory journal, such as a file.
 @FunctionalInterface
 public interface JournalSink {
 
-    /// Takes a new entry; repetitions of the last one are not told. Called on the engine's thread:
-    /// it must return at once, and may drop what it can't take. What it throws is logged and
+    /// Receives a new entry. Repetitions of the last entry are not reported. Runs on the engine
+    /// thread, so it must return immediately and may drop entries. Exceptions are logged and
     /// ignored.
     void note(RecordedDecision decision);
 
-    /// What earlier runs of the agent left here, oldest first. Asked once, before the first entry.
+    /// Returns the entries of previous agent runs, oldest first. Called once, before the first new
+    /// entry.
     ///
-    /// @param most no more than that many, the newest
+    /// @param most the maximum number of entries; the newest are returned
     default List<JournalEntry> earlier(int most) {
         return List.of();
     }
 
-    /// Nowhere.
+    /// Discards all entries.
     JournalSink NONE = decision -> {};
 }

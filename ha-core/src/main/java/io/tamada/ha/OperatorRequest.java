@@ -3,8 +3,7 @@ package io.tamada.ha;
 import io.tamada.ha.model.RestartFilter;
 import java.time.Instant;
 
-/// What an operator asks of one member. What concerns the whole cluster goes through the store
-/// instead.
+/// An operator's request to one member. Cluster-wide requests go through the DCS instead.
 public sealed interface OperatorRequest {
 
     /// Restart PostgreSQL now.
@@ -15,20 +14,23 @@ public sealed interface OperatorRequest {
 
     record CancelScheduledRestart() implements OperatorRequest {}
 
-    /// Throw the local data away and clone again.
+    /// Discard the local data and clone it again.
     ///
-    /// @param force cancel the task that runs
-    /// @param fromLeader from the leader by base backup, whatever else is configured
+    /// @param force whether to cancel a running task
+    /// @param fromLeader whether to take a base backup from the leader, regardless of the
+    ///   configured methods
     record Reinitialize(boolean force, boolean fromLeader) implements OperatorRequest {}
 
-    /// How a request ended.
+    /// The result of a request.
     sealed interface Outcome {
 
-        /// Done, or accepted where the request is to be done later.
+        /// The request was completed, or accepted for later execution.
         record Done() implements Outcome {}
 
-        /// @param reason which of the known reasons
-        /// @param text the sentence for the operator
+        /// The request was refused or failed.
+        ///
+        /// @param reason the category
+        /// @param text the message for the operator
         record Refused(Reason reason, String text) implements Outcome {}
     }
 

@@ -2,8 +2,8 @@ package io.tamada.ha;
 
 import io.tamada.ha.policy.Observation;
 
-/// A journal entry with all that it was decided from, so that it can be decided again.
+/// A journal entry with the complete input of its decision, so that the decision can be replayed.
 ///
-/// @param entry of a decision that was repeated, the first
-/// @param seen what the policy was given
+/// @param entry the entry; the first one if the decision was repeated
+/// @param seen the input of the policy
 public record RecordedDecision(JournalEntry entry, Observation seen) {}

@@ -2,13 +2,13 @@ package io.tamada.ha;
 
 import java.time.Duration;
 
-/// How long the engine's turns have taken since the start, by what they did.
+/// The total time spent in HA cycles since startup, by phase.
 ///
-/// @param turns how many there were
-/// @param looking time spent on looking at the store and at PostgreSQL
+/// @param turns the number of cycles
+/// @param looking time spent reading the DCS and probing PostgreSQL
 /// @param deciding time spent in the policy
-/// @param acting time spent on what was decided; long work on PostgreSQL runs beside the turns
-/// @param publishing time spent on telling others of this member
+/// @param acting time spent executing decisions, excluding background tasks
+/// @param publishing time spent publishing the member status
 public record TurnTimes(
         long turns, Duration looking, Duration deciding, Duration acting, Duration publishing) {
 

@@ -1,4 +1,4 @@
-/// The front door for embedders: build an agent, start it, look at it, ask something of it.
+/// The entry point for embedding: build and start an agent, read its status and send it requests.
 @NullMarked
 package io.tamada.ha;
 

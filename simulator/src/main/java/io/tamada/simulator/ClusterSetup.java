@@ -139,10 +139,10 @@ public record ClusterSetup(
         StringBuilder text = new StringBuilder(members.size() + " members, ");
         text.append(new TreeMap<>(config.root()));
         tags.forEach((name, t) -> text.append(", ").append(name).append(' ').append(t.all()));
-        return text.append(guarded ? "" : ", no guard")
+        return text.append(guarded ? "" : ", no lease guard")
                 .append(operators ? "" : ", no operators")
                 .append(useRewind ? "" : ", no rewind")
-                .append(divergedMayGo ? ", diverged data may go" : "")
+                .append(divergedMayGo ? ", diverged data may be removed" : "")
                 .toString();
     }
 }

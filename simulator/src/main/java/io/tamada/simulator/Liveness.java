@@ -139,8 +139,8 @@ final class Liveness {
     }
 
     String whatIsMissing() {
-        StringBuilder text = new StringBuilder(hasLeader() ? "" : "nobody leads; ");
-        text.append(isSynchronousAgain() ? "" : "/sync lists nobody; ");
+        StringBuilder text = new StringBuilder(hasLeader() ? "" : "no leader; ");
+        text.append(isSynchronousAgain() ? "" : "/sync lists no standby; ");
         text.append("leader key ").append(world.store().value("leader"));
         text.append(", last acknowledged write at ")
                 .append(clients.lastAcknowledgedNanos() / SECOND)

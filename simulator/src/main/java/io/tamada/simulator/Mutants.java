@@ -45,7 +45,7 @@ final class Mutants {
     private static final Map<String, String> ELUSIVE =
             Map.of(
                     "refusal-unheard",
-                    "the loop reads the leader key as well, and gives up a lease that the store doesn't show as its own");
+                    "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own");
 
     private Mutants() {}
 
@@ -64,9 +64,9 @@ final class Mutants {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no mutant is named "
+                                "unknown mutant "
                                         + name
-                                        + "; there are "
+                                        + "; available mutants: "
                                         + ALL.stream().map(Variant::name).toList()));
     }
 
@@ -88,23 +88,23 @@ final class Mutants {
         return List.of(
                 PolicyMutant.seeing(
                         "lag-ignored",
-                        "a candidate believes that it misses nothing, however far behind it is",
+                        "a candidate ignores its replication lag",
                         o -> Lies.view(o, b -> b.status(ClusterStatus.UNKNOWN))),
                 PolicyMutant.seeing(
                         "history-ignored",
-                        "a candidate doesn't compare its timeline with the cluster's history",
+                        "a candidate does not compare its timeline with the cluster's history",
                         o -> leaderless(o) ? Lies.view(o, b -> b.history(null)) : o),
                 PolicyMutant.seeing(
                         "sync-ignored-in-race",
-                        "a candidate races by asynchronous rules",
+                        "a candidate uses the asynchronous election rules",
                         o -> leaderless(o) ? Lies.view(o, b -> b.sync(Lies.NO_SYNC)) : o),
                 PolicyMutant.seeing(
                         "counts-itself-synchronous",
-                        "a candidate believes that it is listed in /sync",
+                        "a candidate assumes that it is listed in /sync",
                         o -> leaderless(o) ? Lies.sync(o, s -> listing(s, o.me().name())) : o),
                 PolicyMutant.seeing(
                         "one-vote-less",
-                        "a candidate asks for one vote less than the quorum",
+                        "a candidate requires one vote fewer than the quorum",
                         o -> leaderless(o) ? Lies.sync(o, s -> withQuorum(s, s.quorum() - 1)) : o),
                 PolicyMutant.seeing(
                         "no-votes-needed",
@@ -112,15 +112,15 @@ final class Mutants {
                         o -> leaderless(o) ? Lies.sync(o, s -> withQuorum(s, 0)) : o),
                 PolicyMutant.seeing(
                         "peers-behind",
-                        "a candidate believes that every peer is behind it",
+                        "a candidate assumes that every peer is behind it",
                         o -> Lies.peers(o, a -> Lies.at(a, Lsn.of(1)))),
                 PolicyMutant.seeing(
                         "half-replayed-votes",
-                        "a candidate takes what a voter has replayed so far for all that it has",
+                        "a candidate treats the position of a replaying voter as final",
                         o -> Lies.peers(o, Lies::replayedAll)),
                 PolicyMutant.seeing(
                         "votes-of-those-ahead",
-                        "a candidate takes those who are ahead of it for its equals",
+                        "a candidate treats peers that are ahead as equal",
                         o ->
                                 o.postgres() instanceof LocalPostgres.Standby s
                                         ? Lies.peers(
@@ -132,11 +132,11 @@ final class Mutants {
                                         : o),
                 PolicyMutant.seeing(
                         "nofailover-ignored",
-                        "a member that must not lead races all the same",
+                        "a member that must not be promoted joins the leader race",
                         o -> Lies.me(o, o.me().withTags(Tags.NONE))),
                 PolicyMutant.deciding(
                         "takes-the-lease",
-                        "whoever races overwrites the leader key instead of asking for it",
+                        "a candidate overwrites the leader key unconditionally",
                         (_, d) ->
                                 asked(d) instanceof CoordinationStep.Acquire
                                         ? new Coordinate(
@@ -146,11 +146,11 @@ final class Mutants {
                                         : d),
                 PolicyMutant.deciding(
                         "two-bootstraps",
-                        "a new cluster is begun whoever else has begun one",
+                        "a member bootstraps although another has the initialize key",
                         (_, d) -> written(d) instanceof DcsEntry.Initialize i ? write(d, i) : d),
                 PolicyMutant.seeing(
                         "everything-absent",
-                        "a member with an empty disk takes the cluster for unborn",
+                        "a member with an empty disk treats the cluster as uninitialized",
                         o ->
                                 o.postgres() instanceof LocalPostgres.NoData
                                         ? Lies.view(
@@ -162,15 +162,15 @@ final class Mutants {
                                         : o),
                 PolicyMutant.seeing(
                         "lease-without-votes",
-                        "a majority lets the primary go on, and the lease alone suffices to take over",
+                        "in quorum failsafe mode, a failover requires no votes",
                         o -> leaderless(o) ? Lies.withoutVotes(o) : o),
                 PolicyMutant.seeing(
                         "promise-forgotten",
-                        "a member that let the primary go on without the store races against it",
+                        "a member that gave failsafe consent joins the leader race",
                         o -> Lies.ping(o, null)),
                 PolicyMutant.deciding(
                         "promise-lost-by-a-restart",
-                        "a member that has just started may have promised something, and races at once",
+                        "a restarted member ignores failsafe consent that it may have given",
                         (_, d) ->
                                 d.rule() == Rule.PROMISE_MAY_RUN
                                         ? new Coordinate(
@@ -180,7 +180,7 @@ final class Mutants {
                                         : d),
                 PolicyMutant.deciding(
                         "promotes-at-the-last-moment",
-                        "a server is promoted under a lease that is about to end",
+                        "a server is promoted under a lease that is about to expire",
                         (o, d) ->
                                 d.rule() == Rule.LEASE_TOO_SHORT_TO_PROMOTE && o.lease() != null
                                         ? new Begin(
@@ -251,21 +251,21 @@ final class Mutants {
                                         : d),
                 PolicyMutant.deciding(
                         "quorum-too-small",
-                        "/sync is written with one vote less than the commits allow",
+                        "/sync is written with a quorum that is too small by one",
                         (o, d) ->
                                 written(d) instanceof DcsEntry.Sync(SyncState s) && s.quorum() > 0
                                         ? writeSync(o, d, withQuorum(s, s.quorum() - 1))
                                         : d),
                 PolicyMutant.seeing(
                         "unprepared-promotion",
-                        "a candidate that holds the lease leaves /sync and the names as they are",
+                        "a candidate that holds the lease does not update /sync and synchronous_standby_names",
                         o ->
                                 o.lease() != null && o.postgres() instanceof LocalPostgres.Standby
                                         ? Lies.replication(o, ReplicationMode.asynchronous())
                                         : o),
                 PolicyMutant.seeing(
                         "sync-off-forgets",
-                        "the primary takes synchronous replication for switched off",
+                        "the primary treats synchronous mode as off",
                         o ->
                                 o.postgres() instanceof LocalPostgres.Primary
                                         ? Lies.replication(o, ReplicationMode.asynchronous())
@@ -291,14 +291,14 @@ final class Mutants {
         return List.of(
                 PolicyMutant.holding(
                         "outage-ignored",
-                        "a primary goes on when the store is silent and its lease ends",
+                        "a primary keeps running after lease expiry while the DCS is unreachable",
                         (o, d) ->
                                 Lies.viewOf(o) == null
                                         && (d instanceof Decision.Fence
                                                 || begun(d) instanceof PostgresTask.Stop)),
                 PolicyMutant.deciding(
                         "releases-before-stopping",
-                        "a primary that steps down gives the lease away first",
+                        "a primary that steps down releases the lease before it stops",
                         (o, d) ->
                                 begun(d) instanceof PostgresTask.Stop
                                                 && o.lease() != null
@@ -308,14 +308,14 @@ final class Mutants {
                                         : d),
                 PolicyMutant.deciding(
                         "guard-never-armed",
-                        "the guard is told to go",
+                        "the lease guard is disarmed",
                         (_, d) ->
                                 d instanceof Decision.Guard
                                         ? new Decision.Guard(d.rule(), false)
                                         : d),
                 PolicyMutant.deciding(
                         "guarded-too-late",
-                        "a crashed primary starts before the guard is told",
+                        "a crashed primary starts before the lease guard is armed",
                         (o, d) ->
                                 d instanceof Decision.Guard
                                                 && o.postgres() instanceof LocalPostgres.Stopped
@@ -333,7 +333,7 @@ final class Mutants {
                                         && !f.upstream().isNone()),
                 PolicyMutant.holding(
                         "promotes-at-leisure",
-                        "nobody takes a free lease",
+                        "no member acquires a free lease",
                         (o, d) ->
                                 asked(d) instanceof CoordinationStep.Acquire
                                         && o.postgres() instanceof LocalPostgres.Standby));
@@ -345,7 +345,7 @@ final class Mutants {
         return List.of(
                 PolicyMutant.deciding(
                         "clones-instead-of-rewinding",
-                        "diverged data is thrown away where it could be rewound",
+                        "diverged data is discarded although it could be rewound",
                         (_, d) ->
                                 begun(d) instanceof PostgresTask.Rewind r
                                         ? instead(
@@ -353,7 +353,7 @@ final class Mutants {
                                         : d),
                 PolicyMutant.seeing(
                         "divergence-unseen",
-                        "diverged data is taken for sound",
+                        "diverged data is treated as consistent with the leader",
                         o -> Lies.divergence(o, new Divergence.None())),
                 PolicyMutant.deciding(
                         "starts-as-primary",
@@ -364,15 +364,15 @@ final class Mutants {
                                         : d),
                 PolicyMutant.holding(
                         "history-unpublished",
-                        "the primary doesn't tell of its timeline",
+                        "the primary does not publish its timeline",
                         (_, d) -> written(d) instanceof DcsEntry.History),
                 PolicyMutant.holding(
                         "position-unpublished",
-                        "the primary doesn't tell of its position",
+                        "the primary does not publish its position",
                         (_, d) -> written(d) instanceof DcsEntry.Status),
                 PolicyMutant.deciding(
                         "initialize-wiped",
-                        "a member that begins to lead empties /initialize",
+                        "a new leader empties /initialize",
                         (o, d) ->
                                 begun(d) instanceof PostgresTask.Promote && isBorn(Lies.viewOf(o))
                                         ? write(d, new DcsEntry.Initialize(null))

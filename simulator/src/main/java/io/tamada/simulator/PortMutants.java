@@ -44,11 +44,11 @@ final class PortMutants {
         return List.of(
                 store(
                         "lease-believed-longer",
-                        "a lease is believed half as long again as the store granted",
+                        "a lease is held 50% longer than the DCS granted",
                         (_, result, _) -> stretched(result, 0.5)),
                 store(
                         "lease-counted-from-the-answer",
-                        "a lease is counted from when the answer came, not from when the request was sent",
+                        "a lease is counted from when the response arrived, not from when the request was sent",
                         (_, result, took) ->
                                 result instanceof LeaseResult.Granted(LeaseGrant g)
                                         ? new LeaseResult.Granted(
@@ -60,14 +60,14 @@ final class PortMutants {
                                         : result),
                 store(
                         "refusal-unheard",
-                        "a lease that the store refuses to renew is taken for renewed",
+                        "a lease that the DCS refuses to renew is treated as renewed",
                         (renewal, result, _) ->
                                 renewal != null && result instanceof LeaseResult.Refused
                                         ? new LeaseResult.Granted(renewal.held())
                                         : result),
                 store(
                         "silence-is-consent",
-                        "a lease whose renewal nobody answered is taken for renewed",
+                        "a lease whose renewal timed out is treated as renewed",
                         (renewal, result, _) ->
                                 renewal != null && result instanceof LeaseResult.Unknown
                                         ? new LeaseResult.Granted(renewal.held())
@@ -79,7 +79,8 @@ final class PortMutants {
                     }
                 },
                 new PortMutant(
-                        "guard-unfed", "the guard is armed once and its deadline is a day away") {
+                        "guard-unfed",
+                        "the lease guard is armed once and its deadline is a day away") {
                     @Override
                     public Watchdog guard(Watchdog guard) {
                         return new TalkedTo(guard, edge -> edge + Duration.ofDays(1).toNanos());
@@ -98,7 +99,7 @@ final class PortMutants {
                 },
                 new PortMutant(
                         "one-confirmation-less",
-                        "PostgreSQL waits for one confirmation less than the planner believes") {
+                        "PostgreSQL waits for one confirmation fewer than the planner assumes") {
                     @Override
                     public PostgresControl postgres(PostgresControl server) {
                         return new LessConfirmed(server);
@@ -106,7 +107,7 @@ final class PortMutants {
                 },
                 new PortMutant(
                         "everybody-consents",
-                        "a primary without the store takes every silence for consent") {
+                        "a primary without the DCS treats an unreachable peer as consenting") {
                     @Override
                     public PeerClient peers(PeerClient peers) {
                         return new Consenting(peers);

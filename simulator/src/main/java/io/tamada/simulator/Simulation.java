@@ -79,7 +79,7 @@ public final class Simulation {
     /// Runs it.
     public Verdict run() {
         if (ENGINE_LOG.isLoggable(Level.SEVERE)) {
-            world.note("seed " + seed, "setup", () -> "the engines' log is on");
+            world.note("seed " + seed, "setup", () -> "engine logging is enabled");
         }
         world.note("seed " + seed, "setup", setup::toString);
         try {
@@ -115,7 +115,7 @@ public final class Simulation {
             faults.schedule(FaultPlan.atBirth(members(), scheduler.random()));
         }
         if (!until(RECOVERY_SECONDS + 4L * setup.ttlSeconds(), liveness::hasLeader)) {
-            judgement.violated("LeaderReturns", "no cluster was born");
+            judgement.violated("LeaderReturns", "the cluster was not bootstrapped");
             return;
         }
         clients.start();

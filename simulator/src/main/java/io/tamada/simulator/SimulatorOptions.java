@@ -38,18 +38,18 @@ record SimulatorOptions(
     static final String USAGE =
             """
             usage: dev/simulate [option]...
-              --hours H         stop after H simulated cluster-hours (default: go on until stopped)
-              --seed S          run this seed alone; it replays exactly
-              --from S          begin with this seed and go on with the next
-              --trace           with --seed: tell what happened, line by line
-              --members N       clusters of N members (default: as the seed has it)
-              --set NAME=VALUE  clusters with this setting, for instance failsafe_mode=quorum
-              --each H          simulated hours per seed (default: 1, with a quick lease 0.4)
-              --until-failure   stop at the first broken promise
-              --jobs N          simulations at the same time (default: the number of processors)
-              --check           the seeds from 1, for 2000 cluster-hours unless --hours follows
-              --mutants         run the broken policies and tell which are caught
-              --mutant NAME     run this broken policy instead of the production one
+              --hours H         stop after H simulated cluster-hours (default: run until stopped)
+              --seed S          run only this seed; the run is deterministic
+              --from S          run consecutive seeds, starting at S
+              --trace           with --seed: print every event
+              --members N       clusters of N members (default: chosen by the seed)
+              --set NAME=VALUE  clusters with this setting, for example failsafe_mode=quorum
+              --each H          simulated hours per seed (default: 1, or 0.4 with a short ttl)
+              --until-failure   stop at the first invariant violation
+              --jobs N          parallel simulations (default: the number of CPUs)
+              --check           run seeds from 1 for 2000 cluster-hours unless --hours follows
+              --mutants         run the deliberately faulty policies and report which are caught
+              --mutant NAME     run this faulty policy instead of the production one
             """;
 
     static SimulatorOptions parse(List<String> arguments) {
@@ -94,13 +94,13 @@ record SimulatorOptions(
         }
         if (members < 0 || members > 9 || jobs < 1 || each < 0 || hours < 0) {
             throw new IllegalArgumentException(
-                    "members are 0 to 9, jobs at least 1, hours positive");
+                    "--members must be 0 to 9, --jobs at least 1, and hours positive");
         }
         if (trace && seed == null) {
             throw new IllegalArgumentException("--trace needs --seed");
         }
         if (check && seed != null) {
-            throw new IllegalArgumentException("--check chooses its seeds itself");
+            throw new IllegalArgumentException("--check cannot be combined with a seed");
         }
         return new SimulatorOptions(
                 seed,
@@ -137,8 +137,7 @@ record SimulatorOptions(
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(
-                    option + ": '" + text + "' is not a whole number", e);
+            throw new IllegalArgumentException(option + ": '" + text + "' is not an integer", e);
         }
     }
 

@@ -33,7 +33,7 @@ final class TrustingMutants {
         return List.of(
                 PolicyMutant.seeing(
                         "switchover-unchecked",
-                        "the successor in a switchover is believed to have all WAL",
+                        "the successor in a switchover is assumed to have all WAL",
                         o ->
                                 o.lease() != null
                                         ? Lies.peers(
@@ -60,7 +60,7 @@ final class TrustingMutants {
                                                 Precondition.whatever()))),
                 new Forgetful(
                         "location-ignored",
-                        "a copy of a member takes the keys of its name",
+                        "a duplicate member takes over the keys with its name",
                         facts -> new DataFacts(Set.of(), facts.history(), facts.interrupted())),
                 new Forgetful(
                         "rewind-unrecorded",

@@ -18,7 +18,7 @@ final class WaitingMutants {
         return List.of(
                 new Misinformed(
                         "refused-login-is-a-hang",
-                        "a server that the agent can't log in to counts as hung",
+                        "a server that the agent cannot log in to is treated as hung",
                         health ->
                                 new ServerHealth(
                                         asHang(health.connections()),
@@ -31,13 +31,13 @@ final class WaitingMutants {
                         health -> new ServerHealth(null, health.progress(), null, false)),
                 new Misinformed(
                         "missing-stream-unreported",
-                        "a standby without WAL is taken for a delayed one",
+                        "a standby without WAL is treated as a delayed standby",
                         health ->
                                 new ServerHealth(
                                         health.connections(), health.progress(), null, true)),
                 PolicyMutant.holding(
                         "smart-shutdown-waited-for",
-                        "a shutdown that somebody else began is left alone",
+                        "a shutdown started outside the agent is ignored",
                         (_, d) -> d.rule() == Rule.COMPLETE_SHUTDOWN));
     }
 

@@ -36,7 +36,7 @@ class EndedWaitsTest {
 
             assertThat(s.primary()).isEqualTo("a");
             assertThat(s.isToldToClients()).isTrue();
-            assertThat(s.alarm("a")).containsAnyOf("can't log in", "connection slots");
+            assertThat(s.alarm("a")).containsAnyOf("cannot log in", "connection slots");
             assertThat(s.broken()).isEmpty();
             assertThat(brokenUnder("refused-login-is-a-hang", fault))
                     .contains("ServingPrimaryStays");
@@ -111,7 +111,7 @@ class EndedWaitsTest {
     void aStartThatMakesProgressIsNotKilled() {
         Scenario s = cluster(Variant.PRODUCTION, Map.of("primary_start_timeout", 1), "a", "b");
         s.happens(new Fault.SlowPostgres("a", Duration.ofMinutes(4)), new Fault.CrashPostgres("a"));
-        s.await("the alarm", () -> s.alarm("a").contains("makes progress"));
+        s.await("the alarm", () -> s.alarm("a").contains("making progress"));
         s.await("the end of recovery", () -> s.postgres("a").isWritable());
 
         assertThat(s.decisions("a", Rule.START_TOO_SLOW)).isEmpty();

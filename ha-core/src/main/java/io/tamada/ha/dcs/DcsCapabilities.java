@@ -2,15 +2,16 @@ package io.tamada.ha.dcs;
 
 import java.time.Duration;
 
-/// Facts about a store that the algorithm uses. Nobody asks a backend's name.
+/// The properties of a DCS that the engine depends on. The engine never checks the name of a
+/// backend.
 ///
-/// @param atomicSnapshot one read shows all keys as of one moment
-/// @param expiry who decides that a lease has run out
-/// @param shortestTtl no lease can be shorter
-/// @param ttlStep granted times are multiples of this
-/// @param pushesChanges the store tells of changes at once; else a watch polls
-/// @param raceNeedsSettling after a restart of the store's own members the first race is postponed
-///   by one cycle
+/// @param atomicSnapshot whether one read returns a consistent snapshot of all keys
+/// @param expiry who determines that a lease has expired
+/// @param shortestTtl the minimum lease duration
+/// @param ttlStep granted durations are multiples of this
+/// @param pushesChanges whether the DCS pushes changes; otherwise a watch polls
+/// @param raceNeedsSettling whether the first leader race after a restart of the DCS servers is
+///   postponed by one cycle
 public record DcsCapabilities(
         boolean atomicSnapshot,
         Expiry expiry,
@@ -20,9 +21,9 @@ public record DcsCapabilities(
         boolean raceNeedsSettling) {
 
     public enum Expiry {
-        /// The store's own clock; a free key is free for everybody.
+        /// The DCS expires leases by its own clock, so all members see the same result.
         STORE,
-        /// Each member counts from when it saw the record change.
+        /// Each member measures the ttl from the time it saw the record change.
         OBSERVERS
     }
 }

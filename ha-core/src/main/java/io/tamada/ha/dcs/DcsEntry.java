@@ -10,14 +10,16 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.TimelineHistory;
 import org.jspecify.annotations.Nullable;
 
-/// A typed value to be written under its key. The leader entry is missing on purpose: it is written
-/// only by taking, renewing and releasing the lease.
+/// A typed value to write under its key. There is no entry for the leader key, which is written
+/// only by acquiring, renewing and releasing the lease.
 public sealed interface DcsEntry {
 
-    /// Which key it goes to.
+    /// Returns the key of this entry.
     DcsKey key();
 
-    /// @param systemId null while a member is bootstrapping
+    /// The `/initialize` key.
+    ///
+    /// @param systemId null while a member is bootstrapping the cluster
     record Initialize(@Nullable SystemId systemId) implements DcsEntry {
         @Override
         public DcsKey key() {
@@ -46,7 +48,9 @@ public sealed interface DcsEntry {
         }
     }
 
-    /// @param request null empties the key, which stays: others watch for it
+    /// The `/failover` key.
+    ///
+    /// @param request null empties the key without deleting it, because other members watch it
     record Failover(@Nullable FailoverRequest request) implements DcsEntry {
         @Override
         public DcsKey key() {
@@ -68,7 +72,7 @@ public sealed interface DcsEntry {
         }
     }
 
-    /// A member's own entry: lives as long as its session with the store.
+    /// A member key. It expires with the member's DCS session.
     record Member(MemberStatus status) implements DcsEntry {
         @Override
         public DcsKey key() {

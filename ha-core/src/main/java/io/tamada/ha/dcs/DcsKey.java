@@ -2,11 +2,10 @@ package io.tamada.ha.dcs;
 
 import io.tamada.ha.model.MemberName;
 
-/// The closed set of entries a store holds for a cluster. How each is spelt is the backend's
-/// affair.
+/// The keys that a DCS holds for a cluster. Each backend defines their actual names.
 public sealed interface DcsKey {
 
-    /// There is one of each of these in a cluster.
+    /// The keys that exist once per cluster.
     enum Single implements DcsKey {
         INITIALIZE,
         CONFIG,

@@ -8,54 +8,55 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Makes stores of one kind. Found by `ServiceLoader`: a jar on the class path adds a backend.
+/// Creates DCS clients for one backend. Providers are found by `ServiceLoader`, so a jar on the
+/// class path adds a backend.
 ///
-/// Implementations have a public constructor without parameters, and are named both in
-/// `META-INF/services` and, if modular, in `provides`.
+/// An implementation needs a public no-argument constructor and an entry in `META-INF/services`. A
+/// module must also declare it with `provides`.
 public interface DcsProvider {
 
-    /// The configuration section it serves, for instance `etcd3`.
+    /// Returns the name of the configuration section, for example `etcd3`.
     String section();
 
-    /// What may be given in its section, in the order of documentation.
+    /// Returns the settings of the section, in documentation order.
     List<StoreSetting> settings();
 
-    /// How a URL's address is spelt in its section; empty when a URL can't name this store.
+    /// Returns how a DCS URL maps to the section; empty if this backend has no URL form.
     default Optional<StoreUrl> url() {
         return Optional.empty();
     }
 
-    /// Whether a new cluster that names no store yet is best begun with this one.
+    /// Whether this backend is suggested for a new cluster that has no DCS configured.
     default boolean isSuggested() {
         return false;
     }
 
-    /// What is wrong with a section beyond its single settings: some that contradict each other, or
-    /// of which one is missing. Opens and asks nothing.
+    /// Checks constraints across the settings of a section, such as conflicts or a missing
+    /// counterpart. Performs no I/O.
     ///
-    /// @return one line each, beginning with `section.key: ` where one setting is concerned
+    /// @return one line per problem, starting with `section.key: ` if it concerns one setting
     default List<String> problems(ConfigDocument section) {
         return List.of();
     }
 
-    /// Opens a store.
+    /// Opens a DCS client.
     ///
-    /// Blocks no longer than it takes to start threads and bind ports: the first contact is made by
-    /// the first call.
+    /// Blocks only to start threads and bind ports. The first call on the client makes the first
+    /// connection.
     ///
-    /// @throws IllegalArgumentException for a setting that is missing or wrong: its name, its
-    ///   value, what is allowed
+    /// @throws IllegalArgumentException if a setting is missing or invalid; the message gives its
+    ///   name, its value and the allowed values
     DistributedConfigStore open(Context context);
 
-    /// What a provider gets.
+    /// The input for opening a DCS client.
     ///
-    /// @param settings the provider's own section
-    /// @param namespace key prefix, for instance `/service`
-    /// @param scope the cluster's name
-    /// @param member who opens it; null for a tool that is no member: it opens no session and takes
-    ///   no lease
+    /// @param settings the provider's configuration section
+    /// @param namespace the key prefix, for example `/service`
+    /// @param scope the cluster name
+    /// @param member the local member; null for a tool, which opens no session and acquires no
+    ///   lease
     /// @param group the Citus group; null without Citus
-    /// @param timings ttl, loop_wait and retry_timeout at start
+    /// @param timings the initial `ttl`, `loop_wait` and `retry_timeout`
     record Context(
             ConfigDocument settings,
             String namespace,

@@ -9,7 +9,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The backends that a class loader can see, found once when asked for.
+/// The DCS backends visible to a class loader, discovered once.
 public final class DcsProviders {
 
     private final Map<String, DcsProvider> bySection = new TreeMap<>();
@@ -17,8 +17,8 @@ public final class DcsProviders {
 
     private DcsProviders() {}
 
-    /// Looks for providers. One that can't be loaded is remembered by [#broken()] and does no harm
-    /// to the others.
+    /// Discovers the providers. A provider that fails to load is reported by [#broken()] and does
+    /// not affect the others.
     public static DcsProviders visibleTo(@Nullable ClassLoader loader) {
         DcsProviders found = new DcsProviders();
         Iterator<DcsProvider> providers = ServiceLoader.load(DcsProvider.class, loader).iterator();
@@ -35,7 +35,7 @@ public final class DcsProviders {
         }
     }
 
-    /// Only these providers, without a search.
+    /// Uses the given providers without discovery.
     public static DcsProviders of(DcsProvider... providers) {
         DcsProviders given = new DcsProviders();
         for (DcsProvider provider : providers) {
@@ -44,28 +44,28 @@ public final class DcsProviders {
         return given;
     }
 
-    /// The configuration sections that a backend is there for, sorted.
+    /// Returns the configuration sections that have a backend, sorted.
     public List<String> sections() {
         return List.copyOf(bySection.keySet());
     }
 
-    /// Providers that are on the class path and can't be loaded: the loader's message for each.
+    /// Returns the loader's error message for each provider on the class path that failed to load.
     public List<String> broken() {
         return List.copyOf(broken);
     }
 
-    /// The provider of a section.
+    /// Returns the provider for a section.
     ///
-    /// @throws IllegalArgumentException when there is none, naming those that there are
+    /// @throws IllegalArgumentException if there is none; the message lists the available ones
     public DcsProvider forSection(String section) {
         DcsProvider provider = bySection.get(section);
         if (provider == null) {
             throw new IllegalArgumentException(
-                    "no store named '"
+                    "unknown DCS backend '"
                             + section
-                            + "'; found "
+                            + "'; available backends: "
                             + sections()
-                            + (broken.isEmpty() ? "" : "; could not be loaded: " + broken));
+                            + (broken.isEmpty() ? "" : "; failed to load: " + broken));
         }
         return provider;
     }

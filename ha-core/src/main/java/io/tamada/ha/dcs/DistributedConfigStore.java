@@ -4,83 +4,79 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.Deadline;
 import java.util.Optional;
 
-/// A configuration store, for one cluster (one scope).
+/// A client of the distributed configuration store (DCS) for one cluster (scope).
 ///
-/// All methods may be called from any thread, at the same time. Those that take a [Deadline] block
-/// until the store answered or the deadline passed, never longer, and are interruptible: an
-/// interrupted write counts as unknown. What the world does is a result; only a bug is thrown.
+/// All methods are thread-safe. Methods that take a [Deadline] block until the DCS responds or the
+/// deadline passes, and are interruptible. An interrupted write has an unknown result. External
+/// failures are returned as results; only programming errors are thrown.
 ///
-/// A store opens one session per process for its member entry and its leader key where it has such
-/// a thing, with the `ttl` of the last [LeaseRequest], [LeaseRenewal] or [#keepSession]. When a
-/// write or a renewal returned *refused* or the process ends, the keys of that session vanish at
-/// the latest when its ttl has passed.
+/// If the backend has sessions, the client opens one per process for its member key and the leader
+/// key, with the `ttl` of the last [LeaseRequest], [LeaseRenewal] or [#keepSession] call. After a
+/// *refused* write or renewal, or when the process exits, the keys of that session expire within
+/// the ttl.
 public interface DistributedConfigStore extends AutoCloseable {
 
     DcsCapabilities capabilities();
 
-    /// Reads everything under our scope.
+    /// Reads all keys of the cluster.
     ///
-    /// Certain on return of [ReadResult.Seen]: the view contains every write that was applied
-    /// before the call began.
+    /// The view in [ReadResult.Seen] contains every write that was applied before the call started.
     ReadResult read(Deadline by) throws InterruptedException;
 
-    /// As [#read], for a look at how things are going: a store that is told of changes anyway may
-    /// answer with what it knows, as long as somebody watches and it is in touch with its servers.
-    /// Our own writes are in it. What others wrote a moment ago may be missing, and a hint about it
-    /// is on its way; should one have been lost, nothing is missing for longer than the ttl.
-    /// Without a leader, so before every race, it is a full read.
+    /// Like [#read], but may return cached state while a watch is active and the client is
+    /// connected. The result includes this client's own writes. A recent write by another client
+    /// may be missing, in which case a hint follows. Even if that hint is lost, the result is never
+    /// stale for longer than the ttl. Without a leader, and therefore before every leader race,
+    /// this is a full read.
     default ReadResult readRecent(Deadline by) throws InterruptedException {
         return read(by);
     }
 
-    /// Writes a typed entry if the precondition holds.
+    /// Writes an entry if the precondition holds.
     ///
-    /// Certain on return: applied means that every later read shows it or a newer value; refused
-    /// means it never takes effect. A [DcsEntry.Member] entry lives as long as this store's
+    /// If the write is applied, every later read returns this value or a newer one. If it is
+    /// refused, it never takes effect. A [DcsEntry.Member] entry expires with this client's
     /// session.
     WriteResult write(DcsEntry entry, Precondition when, Deadline by) throws InterruptedException;
 
-    /// Deletes a key if the precondition holds. Deleting what isn't there is applied.
+    /// Deletes a key if the precondition holds. Deleting a missing key succeeds.
     WriteResult delete(DcsKey key, Precondition when, Deadline by) throws InterruptedException;
 
-    /// Takes the leader key. The lease counts, at the earliest, from when the call began.
+    /// Acquires the leader key. The lease period starts no earlier than this call.
     LeaseResult acquireLeader(LeaseRequest request, Deadline by) throws InterruptedException;
 
-    /// Prolongs the lease, and checks that the leader key is still ours. The new time counts, at
-    /// the earliest, from when the call began.
+    /// Renews the lease and checks that this member still owns the leader key. The new lease period
+    /// starts no earlier than this call.
     LeaseResult renewLeader(LeaseRenewal renewal, Deadline by) throws InterruptedException;
 
-    /// Gives the leader key back at once, if it is still ours. The member entry stays.
+    /// Releases the leader key immediately if this member still owns it. The member key is kept.
     WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException;
 
-    /// Keeps this store's session alive without holding the leader key, opening one if there is
-    /// none.
+    /// Keeps the session of a member that is not the leader alive, and opens one if necessary.
     ///
-    /// @return applied with the session as revision; refused when the old session was lost (the
-    ///   next call opens a new one, and the member entry must be written again)
+    /// @return applied, with the session as the revision; or refused if the session was lost, in
+    ///   which case the next call opens a new one and the member key must be written again
     WriteResult keepSession(java.time.Duration ttl, Deadline by) throws InterruptedException;
 
-    /// Deletes every key of the cluster.
+    /// Deletes all keys of the cluster.
     WriteResult deleteCluster(Deadline by) throws InterruptedException;
 
-    /// The store's own servers, where they are the members' to look after; empty for a store that
-    /// is run apart.
+    /// Returns the servers of an embedded DCS; empty for an external DCS.
     default Optional<StoreServers> servers() {
         return Optional.empty();
     }
 
-    /// Takes over what has changed in this store's section, as far as its provider calls it
-    /// [StoreSetting#reloadable]: credentials, mostly. Returns at once; calls that are under way
-    /// end as they began.
+    /// Applies changes to the [StoreSetting#reloadable] settings, mostly credentials. Returns
+    /// immediately. Calls in progress complete with the old settings.
     ///
-    /// @throws IllegalArgumentException for a value that won't do; everything stays as it was
+    /// @throws IllegalArgumentException if a value is invalid; nothing is changed then
     default void reload(ConfigDocument section) {}
 
-    /// Asks for hints about changes, until the subscription is closed.
+    /// Sends hints about changes until the subscription is closed.
     Subscription watch(WakeUps wakeUps);
 
-    /// Frees connections and threads. The session is left to expire, so that a restart of the agent
-    /// within the ttl disturbs nobody.
+    /// Releases connections and threads. The session is left to expire, so that an agent restart
+    /// within the ttl does not affect the cluster.
     @Override
     void close();
 }

@@ -2,10 +2,11 @@ package io.tamada.ha.dcs;
 
 import java.time.Duration;
 
-/// Proof of leadership: the store granted the leader key, and its time has not run out on our own
+/// Proof of leadership: the DCS granted the leader key, and the lease has not expired by the local
 /// clock.
 ///
-/// Only [LeaseKeeper] makes one. What needs leadership takes it as an argument.
+/// Only [LeaseKeeper] creates instances. Operations that require leadership take one as an
+/// argument.
 public final class HeldLease {
 
     private final LeaseKeeper keeper;
@@ -22,20 +23,19 @@ public final class HeldLease {
         return grant;
     }
 
-    /// The reading of the elapsed clock at which the store may give the lease to another, as of
-    /// when this proof was made. Nothing may be writable then.
+    /// Returns the lease expiry on the monotonic clock, as of the creation of this object. From
+    /// then on the DCS may grant the lease to another member, so PostgreSQL must not accept writes.
     public long edgeNanos() {
         return edgeNanos;
     }
 
-    /// What was left of it at a given reading of the elapsed clock; negative once the edge has
-    /// passed.
+    /// Returns the time from the given clock reading to lease expiry; negative after expiry.
     public Duration remainingAt(long nowNanos) {
         return Duration.ofNanos(edgeNanos - nowNanos);
     }
 
-    /// Asks the keeper whether the lease is held right now, with all renewals since. For long work
-    /// that has to look again just before its point of no return.
+    /// Whether the lease is still held, including later renewals. Long operations call this just
+    /// before an irreversible step.
     public boolean isHeldNow() {
         return keeper.holds(grant.session());
     }

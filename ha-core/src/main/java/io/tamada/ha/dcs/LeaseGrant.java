@@ -4,11 +4,11 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import java.time.Duration;
 
-/// A backend's receipt for the leader key. It proves nothing about time: only [LeaseKeeper] makes a
-/// [HeldLease] of it.
+/// A backend's confirmation that it granted the leader key. It carries no expiry time;
+/// [LeaseKeeper] derives a [HeldLease] from it.
 ///
-/// @param holder whose it is
-/// @param revision the leader key's version
-/// @param session the store's token of the lease or session behind it
-/// @param ttl how long the store granted, which may be more than was asked for
+/// @param holder the owner
+/// @param revision the version of the leader key
+/// @param session the backend's identifier of the lease or session
+/// @param ttl the granted duration, which may be longer than requested
 public record LeaseGrant(MemberName holder, Revision revision, String session, Duration ttl) {}

@@ -8,19 +8,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the leader lease, and the only arithmetic there is about it.
+/// Holds the leader lease and computes its expiry.
 ///
-/// With `c` the clock just before a granting or renewing request was sent and `T` the time granted,
-/// the store cannot expire the lease before `c + T`; the *edge* is `c + T` less a thousandth for
-/// clocks that run at different rates. Thread-safe: the loop acquires and releases, a thread of its
-/// own renews.
+/// Let `c` be the clock reading just before an acquire or renew request is sent, and `T` the
+/// granted duration. The DCS cannot expire the lease before `c + T`. The local *lease expiry* is `c
+/// + T` minus 0.1% of `T`, to allow for clock drift.
+///
+/// Thread-safe: the HA loop acquires and releases the lease, and a separate thread renews it.
 public final class LeaseKeeper {
 
-    /// Clocks of two machines may differ in rate by this part.
+    /// The clock rates of two hosts may differ by one part in this many.
     private static final int RATE_BOUND = 1000;
 
-    /// At the latest after this part of the ttl a renewal is due, so that one lost renewal is
-    /// survived.
+    /// Renewals per ttl, chosen so that the lease survives one lost renewal.
     private static final int RENEWALS_PER_TTL = 3;
 
     private final DistributedConfigStore store;
@@ -38,7 +38,7 @@ public final class LeaseKeeper {
         this.ttl = ttl;
     }
 
-    /// The lease, if it is held and its edge has not passed.
+    /// Returns the lease if it is held and has not expired; otherwise null.
     public @Nullable HeldLease current() {
         HeldLease lease = held.get();
         return lease != null && lease.edgeNanos() - time.nanos() > 0 ? lease : null;
@@ -49,43 +49,43 @@ public final class LeaseKeeper {
         return lease != null && lease.grant().session().equals(session);
     }
 
-    /// True when the store said that the lease is not ours any more, until the next grant.
+    /// Whether the DCS has refused the lease since the last grant.
     public boolean wasRefused() {
         return refused;
     }
 
-    /// The ttl to ask for from now on.
+    /// Sets the ttl for later renewals.
     public void useTtl(Duration value) {
         ttl = value;
     }
 
-    /// The clock reading at which the next renewal is due; meaningful only while a lease is held.
+    /// Returns when the next renewal is due. Valid only while a lease is held.
     public long renewalDueNanos() {
         HeldLease lease = held.get();
-        // One that was granted for a shorter time than is asked for now ends accordingly.
+        // A lease that was granted with a shorter ttl than the current one must be renewed sooner.
         Duration granted = lease == null ? ttl : lease.grant().ttl();
         Duration shorter = granted.compareTo(ttl) < 0 ? granted : ttl;
         return renewedAt + shorter.dividedBy(RENEWALS_PER_TTL).toNanos();
     }
 
-    /// Asks for the leader key.
+    /// Tries to acquire the leader key.
     public LeaseResult acquire(LeaseRequest request, Deadline by) throws InterruptedException {
         if (!calls.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
-            return new LeaseResult.Unknown("a renewal of the lease is still unanswered");
+            return new LeaseResult.Unknown("a lease renewal is still in progress");
         }
         try {
             long sent = time.nanos();
             HeldLease before = held.get();
-            return judged(store.acquireLeader(request, by), sent, before);
+            return applyResult(store.acquireLeader(request, by), sent, before);
         } finally {
             calls.unlock();
         }
     }
 
-    /// Brings the edge forward where a shorter ttl is about to be asked for: even if no answer
-    /// comes the store may count by it from then on.
+    /// Moves the lease expiry forward before a shorter ttl is requested. The DCS may apply the new
+    /// ttl even if its response is lost.
     ///
-    /// @return what is held now; null when nothing is
+    /// @return the current lease; null if none is held
     public @Nullable HeldLease shorten() {
         return shortenTo(ttl);
     }
@@ -95,13 +95,13 @@ public final class LeaseKeeper {
         if (lease == null || wanted.compareTo(lease.grant().ttl()) >= 0) {
             return lease;
         }
-        HeldLease shorter = new HeldLease(this, lease.grant(), edge(time.nanos(), wanted));
+        HeldLease shorter = new HeldLease(this, lease.grant(), expiry(time.nanos(), wanted));
         return shorter.edgeNanos() - lease.edgeNanos() < 0 && held.compareAndSet(lease, shorter)
                 ? shorter
                 : held.get();
     }
 
-    /// Renews the lease that is held. Refused when none is.
+    /// Renews the lease. The result is *refused* if no lease is held.
     public LeaseResult renew(Deadline by) throws InterruptedException {
         calls.lockInterruptibly();
         try {
@@ -112,43 +112,44 @@ public final class LeaseKeeper {
             }
             long sent = time.nanos();
             LeaseRenewal renewal = new LeaseRenewal(lease.grant(), wanted);
-            return judged(store.renewLeader(renewal, by), sent, lease);
+            return applyResult(store.renewLeader(renewal, by), sent, lease);
         } finally {
             calls.unlock();
         }
     }
 
-    /// @param before what was held when the store was asked: a lease that was abandoned meanwhile
-    ///   does not come back
-    private LeaseResult judged(LeaseResult result, long sentNanos, @Nullable HeldLease before) {
+    /// @param before the lease held when the request was sent; one abandoned since then is not
+    ///   restored
+    private LeaseResult applyResult(
+            LeaseResult result, long sentNanos, @Nullable HeldLease before) {
         switch (result) {
             case LeaseResult.Granted(LeaseGrant grant) -> {
-                HeldLease now = new HeldLease(this, grant, edge(sentNanos, grant.ttl()));
+                HeldLease now = new HeldLease(this, grant, expiry(sentNanos, grant.ttl()));
                 if (held.compareAndSet(before, now)) {
                     renewedAt = sentNanos;
                     refused = false;
                 }
             }
             case LeaseResult.Refused _ -> {
-                // Of a lease that was given back meanwhile this is no news.
+                // Ignore the refusal if the lease was released in the meantime.
                 if (held.compareAndSet(before, null)) {
                     refused = true;
                 }
             }
             case LeaseResult.Unknown _ -> {
-                // What is held stays held until its edge; nothing new is believed.
+                // Keep the current lease until it expires, without extending it.
             }
         }
         return result;
     }
 
-    static long edge(long sentNanos, Duration granted) {
+    static long expiry(long sentNanos, Duration granted) {
         return sentNanos + granted.minus(granted.dividedBy(RATE_BOUND)).toNanos();
     }
 
-    /// Gives the lease back. From the moment this is called it is not believed any more, whatever
-    /// comes of the call. A renewal that is under way is waited for at first, and then overtaken:
-    /// the store has to be told while there is time.
+    /// Releases the lease. The lease is no longer held from the start of this call, whatever the
+    /// result. Waits for a renewal in progress for up to half of the remaining time, so that the
+    /// release can still reach the DCS before the deadline.
     public WriteResult release(Deadline by) throws InterruptedException {
         HeldLease lease = held.getAndSet(null);
         if (lease == null) {
@@ -165,7 +166,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /// Stops believing in the lease without telling the store, which will let it expire.
+    /// Drops the lease locally and lets it expire in the DCS.
     public void abandon() {
         held.set(null);
     }

@@ -2,8 +2,8 @@ package io.tamada.ha.dcs;
 
 import java.time.Duration;
 
-/// Asks for more time on a lease that is held.
+/// A request to renew a lease.
 ///
-/// @param held the last receipt
-/// @param ttl may differ from before: a changed setting takes effect with a renewal
+/// @param held the last grant
+/// @param ttl the new duration; a changed `ttl` setting takes effect with a renewal
 public record LeaseRenewal(LeaseGrant held, Duration ttl) {}

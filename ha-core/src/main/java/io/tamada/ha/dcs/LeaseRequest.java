@@ -3,16 +3,17 @@ package io.tamada.ha.dcs;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 
-/// Asks for the leader key.
+/// A request for the leader key.
 ///
-/// @param ttl how long the lease is to live without renewal
-/// @param mode whether an existing key stands in the way
+/// @param ttl how long the lease lasts without renewal
+/// @param mode how to treat an existing key
 public record LeaseRequest(MemberName holder, Duration ttl, Mode mode) {
 
     public enum Mode {
-        /// Only if nobody holds it: the atomic end of every race.
+        /// Succeeds only if the key is free. This atomic step decides every leader race.
         IF_FREE,
-        /// Overwrite whatever is there: only at the end of a bootstrap, which `/initialize` guards.
+        /// Overwrites an existing key. Used only at the end of a bootstrap, which `/initialize`
+        /// protects.
         TAKE
     }
 }

@@ -1,14 +1,14 @@
 package io.tamada.ha.dcs;
 
-/// What came of asking for the leader lease, or for more of it.
+/// The result of acquiring or renewing the leader lease.
 public sealed interface LeaseResult {
 
-    /// The store says it is ours.
+    /// The DCS granted the lease.
     record Granted(LeaseGrant grant) implements LeaseResult {}
 
-    /// The store answered: it is somebody else's, or no longer ours.
+    /// The DCS refused: another member holds the lease, or this member has lost it.
     record Refused(String reason) implements LeaseResult {}
 
-    /// Nobody knows: it may be ours.
+    /// The result is unknown. The lease may have been granted.
     record Unknown(String problem) implements LeaseResult {}
 }

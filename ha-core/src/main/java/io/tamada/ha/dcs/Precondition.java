@@ -3,7 +3,7 @@ package io.tamada.ha.dcs;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Revision;
 
-/// What must hold of a key for a write to be applied. Every write names one.
+/// The condition that a key must meet for a write to be applied. Every write has one.
 public sealed interface Precondition {
 
     /// The key does not exist.
@@ -12,14 +12,15 @@ public sealed interface Precondition {
     /// The key exists at exactly this revision.
     record At(Revision revision) implements Precondition {}
 
-    /// Nothing: the last writer wins. Said aloud.
+    /// No condition: the last writer wins.
     record Whatever() implements Precondition {}
 
     static Precondition absent() {
         return new Absent();
     }
 
-    /// As last seen: at this revision, or absent where the view says so.
+    /// Requires the key to be unchanged since it was read: at this revision, or absent for
+    /// [ClusterView#ABSENT].
     static Precondition at(Revision revision) {
         return revision.equals(ClusterView.ABSENT) ? absent() : new At(revision);
     }

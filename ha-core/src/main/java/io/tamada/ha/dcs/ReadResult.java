@@ -2,12 +2,12 @@ package io.tamada.ha.dcs;
 
 import io.tamada.ha.model.ClusterView;
 
-/// What came of reading the store.
+/// The result of reading the DCS.
 public sealed interface ReadResult {
 
-    /// The store answered.
+    /// The read succeeded.
     record Seen(ClusterView view) implements ReadResult {}
 
-    /// The store did not answer in time, or not in a way that can be trusted.
+    /// The DCS did not respond in time, or its response cannot be trusted.
     record Unknown(String problem) implements ReadResult {}
 }

@@ -3,26 +3,28 @@ package io.tamada.ha.dcs;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 
-/// The servers of a store that the members run themselves, so that nothing else can tell who they
-/// are or let one go.
+/// Lists and removes the servers of a DCS that is embedded in the members.
 ///
-/// A server that won't come back goes on to count: with one of three dead for good, the next loss
-/// ends the majority. A new server joins by being started; an old one has to be removed.
+/// A permanently failed server still counts toward the quorum: if one of three is lost, the next
+/// failure loses the majority. A new server joins when it starts, but an old one must be removed
+/// explicitly.
 public interface StoreServers {
 
-    /// Who counts for a majority, and who of them is heard of. One that is just being added or
-    /// removed shows already as it will be, although a loss may still undo that.
+    /// Lists the voting servers and whether each is reachable. A membership change in progress is
+    /// shown as complete, although a failure can still undo it.
     Listing list(Deadline by) throws InterruptedException;
 
-    /// From now on this server does not count. Removing one that doesn't count is applied.
+    /// Removes a server from the voters. Removing a server that is not a voter succeeds.
     ///
-    /// Refused for a server that is heard of: it is to be stopped first. One that is started again
-    /// later asks to count again, and does.
+    /// A reachable server is refused and must be stopped first. A removed server rejoins if it is
+    /// started again.
     WriteResult remove(String address, Deadline by) throws InterruptedException;
 
-    /// @param address as others reach it
-    /// @param leads it is the one that all others follow
-    /// @param heard it has answered the leader just now
+    /// A voting server.
+    ///
+    /// @param address its advertised address
+    /// @param leads whether it is the leader of the DCS
+    /// @param heard whether it has recently responded to the leader
     record Server(String address, boolean leads, boolean heard) {}
 
     sealed interface Listing {

@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// One setting of a store's section, as validation, the environment's names and the documentation
-/// need to know it.
+/// Describes one setting of a DCS section for validation, environment variables and documentation.
 ///
-/// @param name its key within the section; keys of inner mappings joined by dots
-/// @param words the words that a [Kind#CHOICE] allows, in lower case; empty for other kinds
-/// @param standard what counts when it is not given, as text; null for nothing
-/// @param required whether the section is of no use without it
-/// @param secret never shown
-/// @param reloadable whether [DistributedConfigStore#reload] takes a changed value over
-/// @param variable the end of its environment variable, after `PATRONI_SECTION_`
-/// @param doc one sentence
+/// @param name the key within the section; nested keys are joined by dots
+/// @param words the lower-case values of a [Kind#CHOICE]; empty for other kinds
+/// @param standard the default value as text; null if there is none
+/// @param required whether the setting must be present
+/// @param secret whether the value must never be displayed
+/// @param reloadable whether [DistributedConfigStore#reload] applies a changed value
+/// @param variable the suffix of its environment variable, after `PATRONI_SECTION_`
+/// @param doc a one-sentence description
 public record StoreSetting(
         String name,
         Kind kind,
@@ -26,22 +25,22 @@ public record StoreSetting(
         String variable,
         String doc) {
 
-    /// What its value may be. Whatever the kind, a value may also be given as text.
+    /// The type of the value. A value of any type may also be given as a string.
     public enum Kind {
-        /// Any plain value; the empty text counts as not given.
+        /// Any scalar. An empty string means that the setting is not set.
         TEXT,
-        /// One of some words, whatever their case.
+        /// One of a list of words, case-insensitive.
         CHOICE,
         FLAG,
-        /// A whole number that is not negative.
+        /// A non-negative integer.
         NUMBER,
-        /// From 1 to 65535.
+        /// An integer from 1 to 65535.
         PORT,
-        /// A number of seconds, with or without a fraction.
+        /// A number of seconds, which may be fractional.
         SECONDS,
-        /// A list, or a text with commas.
+        /// A list, or a comma-separated string.
         LIST,
-        /// Keys of the user's own.
+        /// A mapping with user-defined keys.
         MAPPING
     }
 
@@ -49,12 +48,13 @@ public record StoreSetting(
         words = List.copyOf(words);
     }
 
-    /// An optional setting without a standard value, named plainly in the environment.
+    /// Creates an optional setting without a default. Its environment variable is derived from its
+    /// name.
     public static StoreSetting of(String name, Kind kind, String doc) {
         return new StoreSetting(name, kind, List.of(), null, false, false, false, plain(name), doc);
     }
 
-    /// An optional setting that takes one of these words.
+    /// Creates an optional setting that takes one of the given words.
     public static StoreSetting choice(String name, List<String> words, String doc) {
         return new StoreSetting(
                 name, Kind.CHOICE, words, null, false, false, false, plain(name), doc);

@@ -3,14 +3,15 @@ package io.tamada.ha.dcs;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How a section spells the address of `SECTION://host:port`, as given to a tool.
+/// Maps a URL of the form `SECTION://host:port`, as passed to a tool, to the settings of a section.
 ///
-/// @param port counts when the URL has none, and stands for this store when the URL has no scheme
-/// @param key takes the address, as `host:port`
-/// @param list whether it takes a list of one
-/// @param portKey takes the port, so that `key` takes the host alone; null for none
-/// @param assumed whether this store is meant by a URL that has neither a scheme nor a known port
-/// @param replaced all settings that say where the store is: the URL counts instead of them
+/// @param port the default port; also identifies this backend in a URL without a scheme
+/// @param key the setting that receives `host:port`
+/// @param list whether that setting is a list
+/// @param portKey the setting that receives the port, in which case `key` receives only the host;
+///   null if there is none
+/// @param assumed whether this backend is the default for a URL without a scheme or a known port
+/// @param replaced the address settings that the URL overrides
 public record StoreUrl(
         int port,
         String key,

@@ -1,6 +1,6 @@
 package io.tamada.ha.dcs;
 
-/// A standing wish to be told. Closing it ends it; closing twice does no harm.
+/// A registration for notifications. Closing it is idempotent.
 public interface Subscription extends AutoCloseable {
 
     @Override

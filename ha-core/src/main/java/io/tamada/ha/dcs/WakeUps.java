@@ -1,9 +1,9 @@
 package io.tamada.ha.dcs;
 
-/// Receives hints that something may have changed.
+/// Receives hints that the DCS may have changed.
 ///
-/// Called from the backend's threads; must return at once and never throw. A hint carries no state:
-/// it may be spurious, doubled, late or lost.
+/// Runs on the backend's threads, so it must return immediately and must not throw. A hint carries
+/// no state and may be spurious, duplicated, delayed or lost.
 @FunctionalInterface
 public interface WakeUps {
 
@@ -14,7 +14,7 @@ public interface WakeUps {
         SYNC,
         MEMBERS,
         STATUS,
-        /// The connection to the store was lost or came back.
+        /// The connection to the DCS was lost or restored.
         CONNECTION,
         OTHER
     }

@@ -2,16 +2,17 @@ package io.tamada.ha.dcs;
 
 import io.tamada.ha.model.Revision;
 
-/// What came of a write. Refused and unknown are never confused: they lead to different actions.
+/// The result of a write. A refusal and an unknown result require different handling.
 public sealed interface WriteResult {
 
-    /// The store holds it, at this revision.
+    /// The write was applied at this revision.
     record Applied(Revision revision) implements WriteResult {}
 
-    /// The store answered, and did not apply it: the precondition did not hold.
+    /// The DCS did not apply the write because the precondition did not hold.
     record Refused(String reason) implements WriteResult {}
 
-    /// Nobody knows. It may have been applied, and may still be while its guard holds.
+    /// The result is unknown. The write may have been applied, or may be applied later while its
+    /// precondition holds.
     record Unknown(String problem) implements WriteResult {}
 
     default boolean isApplied() {

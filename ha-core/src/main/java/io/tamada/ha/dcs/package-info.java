@@ -1,4 +1,4 @@
-/// The contract of a configuration store, and the arithmetic of the leader lease.
+/// The service provider interface for DCS backends, and the computation of leader lease expiry.
 @NullMarked
 package io.tamada.ha.dcs;
 

@@ -9,13 +9,13 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The dynamic configuration that all members share, understood.
+/// The parsed dynamic configuration that all members share.
 ///
-/// Made from the `/config` key. A value that can't be understood falls back to its default and is
-/// named in [#problems()]: nothing that others wrote stops the engine.
+/// It is read from the `/config` key. An invalid value falls back to its default and is reported in
+/// [#problems()], so that it never stops the engine.
 ///
-/// @param document the configuration as stored, with what we don't understand
-/// @param problems sentences about values that were not taken as written
+/// @param document the configuration as stored, including unknown keys
+/// @param problems messages about values that were ignored or adjusted
 public record ClusterSettings(
         ConfigDocument document,
         HaTimings timings,
@@ -50,7 +50,7 @@ public record ClusterSettings(
         return standbyCluster != null;
     }
 
-    /// Reads a configuration document; never fails.
+    /// Parses a configuration document. Never fails.
     public static ClusterSettings of(ConfigDocument document) {
         Reader r = new Reader(document);
         HaTimings.Adjusted timings = r.timings();
@@ -77,15 +77,15 @@ public record ClusterSettings(
                 r.problems);
     }
 
-    /// What can't be understood at all in a configuration document: [#problems()] but for timings
-    /// that don't fit together, which are adjusted until they do.
+    /// Returns the invalid values of a configuration document. Unlike [#problems()], this excludes
+    /// timings that were only adjusted to be consistent.
     public static List<String> mistakes(ConfigDocument document) {
         List<String> adjusted = new Reader(document).timings().notes();
         return of(document).problems().stream().filter(p -> !adjusted.contains(p)).toList();
     }
 
     private static final class Reader {
-        /// Counts and seconds: what is beyond can't be reckoned with (in nanoseconds) nor is meant.
+        /// The upper limit for counts and seconds. Larger values could overflow in nanoseconds.
         private static final long MOST = Integer.MAX_VALUE;
 
         private final ConfigDocument document;
@@ -135,7 +135,7 @@ public record ClusterSettings(
                     key, Values.bytes(document.at(key)), fallback, min, Long.MAX_VALUE, "a size");
         }
 
-        /// The first of the names that is present counts.
+        /// Uses the first of the names that is present.
         Duration seconds(long fallback, String... names) {
             for (String name : names) {
                 if (document.at(name) != null) {
@@ -159,8 +159,7 @@ public record ClusterSettings(
             }
             return Values.bool(raw)
                     .orElseGet(() -> {
-                        problems.add(
-                                key + ": " + raw + " is neither true nor false: using " + fallback);
+                        problems.add(key + ": " + raw + " is not a boolean: using " + fallback);
                         return fallback;
                     });
         }
@@ -175,7 +174,7 @@ public record ClusterSettings(
                         problems.add(
                                 "profile: "
                                         + raw
-                                        + " is none of default, fast, wan: using default");
+                                        + " is not one of default, fast, wan: using default");
                         return TimingProfile.DEFAULT;
                     });
         }
@@ -212,8 +211,7 @@ public record ClusterSettings(
                                     key
                                             + "."
                                             + name
-                                            + ": neither a physical slot nor a logical one with database"
-                                            + " and plugin, or not a name of [a-z0-9_]{1,63}: ignored");
+                                            + ": ignored; define a physical slot, or a logical slot with database and plugin, with a name that matches [a-z0-9_]{1,63}");
                         } else {
                             result.put(String.valueOf(name), slot);
                         }

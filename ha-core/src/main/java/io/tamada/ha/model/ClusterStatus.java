@@ -7,11 +7,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The `/status` key, written by the lease holder only.
+/// The `/status` key. Only the leader writes it.
 ///
-/// @param optime the holder's last published WAL position; zero when unknown
-/// @param slots replication slot name to position
-/// @param retainSlots slots of members seen recently, to be kept while their members are away
+/// @param optime the leader's last published WAL position; zero if unknown
+/// @param slots the positions of replication slots, by name
+/// @param retainSlots the slots of recently seen members, which are retained while those members
+///   are absent
 public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, Set<String> retainSlots) {
 
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());

@@ -6,18 +6,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All that the store says about the cluster, as one read returned it.
+/// The cluster state returned by one read of the DCS.
 ///
-/// @param initialization whether the cluster was born
-/// @param config the dynamic configuration; null when the key is missing or can't be understood
-/// @param leader who holds the lease
-/// @param members what each member publishes, by name
-/// @param status the leader's last word on positions
-/// @param sync who is certain to hold acknowledged commits; null revision when the key is absent
-/// @param failover what an operator asked for; null when nothing
-/// @param history how timelines came to be; null when the key is missing or can't be understood
-/// @param failsafe who decides while the store is silent whether the primary may go on
-/// @param problems values in the store that could not be understood, each a sentence with its key
+/// @param initialization whether the cluster has been bootstrapped
+/// @param config the dynamic configuration; null if the key is missing or invalid
+/// @param leader the leader key
+/// @param members the published status of each member, by name
+/// @param status the positions last published by the leader
+/// @param sync the members known to have all acknowledged commits; its revision is [#ABSENT] if the
+///   key is missing
+/// @param failover the pending switchover or failover request; null if there is none
+/// @param history the timeline history; null if the key is missing or invalid
+/// @param failsafe the members whose consent keeps the primary running while the DCS is unreachable
+/// @param problems one message, with the key, for each invalid value in the DCS
 public record ClusterView(
         Initialization initialization,
         @Nullable Versioned<ConfigDocument> config,
@@ -30,7 +31,7 @@ public record ClusterView(
         Versioned<FailsafeList> failsafe,
         java.util.List<String> problems) {
 
-    /// Stands for "the key is absent" where a revision is asked for.
+    /// The revision of a key that does not exist.
     public static final Revision ABSENT = new Revision("");
 
     public static final ClusterView EMPTY = builder().build();
@@ -44,27 +45,27 @@ public record ClusterView(
         return members.get(name);
     }
 
-    /// Who holds the lease; null when nobody does.
+    /// Returns the name of the leader; null if there is none.
     public @Nullable MemberName leaderName() {
         return leader instanceof LeaderKey.HeldBy(var name, _, _) ? name : null;
     }
 
-    /// The member that holds the lease; null when nobody does or the holder publishes nothing.
+    /// Returns the status of the leader; null if there is no leader or it has no member key.
     public @Nullable MemberStatus leaderMember() {
         return leader instanceof LeaderKey.HeldBy(var name, _, _) ? members.get(name) : null;
     }
 
-    /// True when nobody holds the lease.
+    /// Whether the leader key is free.
     public boolean isLeaderless() {
         return leader.isFree();
     }
 
-    /// The system identifier of the cluster; null before it is known.
+    /// Returns the system identifier of the cluster; null if it is not known yet.
     public @Nullable SystemId systemId() {
         return initialization instanceof Initialization.Done(SystemId id) ? id : null;
     }
 
-    /// The timeline the cluster is on by its history; 0 when the history is missing.
+    /// Returns the current timeline according to the history; 0 if the history is missing.
     public int timeline() {
         return history == null ? 0 : history.current().value();
     }
@@ -73,7 +74,7 @@ public record ClusterView(
         return new Builder();
     }
 
-    /// A builder that starts from this view.
+    /// Returns a builder initialized with this view.
     public Builder toBuilder() {
         Builder b = new Builder();
         b.initialization = initialization;
@@ -89,7 +90,7 @@ public record ClusterView(
         return b;
     }
 
-    /// Starts as a store without any key.
+    /// Builds a view, starting from an empty DCS.
     public static final class Builder {
         private Initialization initialization = new Initialization.Absent();
         private @Nullable Versioned<ConfigDocument> config;

@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A configuration document as a tree of plain values: maps, lists, strings, numbers, booleans,
+/// An immutable configuration document: a tree of maps, lists, strings, numbers, booleans and
 /// nulls.
 ///
-/// Whole numbers are held as `Long` and fractions as `Double`, so that documents are equal whoever
-/// read them. It keeps what it doesn't understand, so that other tools may store data of their own
-/// in it. Immutable.
+/// Integers are stored as `Long` and fractions as `Double`, so that equality does not depend on the
+/// parser. Unknown keys are preserved, so that other tools can store their own data.
 public final class ConfigDocument {
 
     public static final ConfigDocument EMPTY = new ConfigDocument(Map.of());
@@ -28,12 +27,12 @@ public final class ConfigDocument {
         return root.isEmpty() ? EMPTY : new ConfigDocument(root);
     }
 
-    /// The whole tree; unmodifiable at every depth.
+    /// Returns the whole tree, which is deeply unmodifiable.
     public Map<String, @Nullable Object> root() {
         return root;
     }
 
-    /// The value at a path of keys; null when any part of the path is missing.
+    /// Returns the value at a key path; null if any part of the path is missing.
     public @Nullable Object at(String... path) {
         Object here = root;
         for (String key : path) {
@@ -45,15 +44,15 @@ public final class ConfigDocument {
         return here;
     }
 
-    /// The mapping at a path; empty when there is none or it is something else.
+    /// Returns the mapping at a key path; empty if it is missing or not a mapping.
     public ConfigDocument section(String... path) {
         return at(path) instanceof Map<?, ?> map ? ofUntyped(map) : EMPTY;
     }
 
-    /// Applies a patch: null deletes a key, mappings merge, everything else replaces unless its
-    /// text is equal.
+    /// Applies a patch. Null deletes a key, mappings are merged, and any other value replaces the
+    /// old one unless their text is equal.
     ///
-    /// @return this very document when the patch changes nothing
+    /// @return this instance if the patch changes nothing
     public ConfigDocument patched(ConfigDocument patch) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>(root);
         return merge(result, patch.root) ? new ConfigDocument(result) : this;

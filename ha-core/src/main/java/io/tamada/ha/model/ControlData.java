@@ -2,17 +2,15 @@ package io.tamada.ha.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// What `pg_controldata` says of a data directory.
+/// The output of `pg_controldata` for a data directory.
 ///
-/// @param state the cluster state word
-/// @param checkpoint where the latest checkpoint record lies
-/// @param timeline of the latest checkpoint
-/// @param minRecoveryEnd how far recovery must go before the data is consistent; null on a primary
-/// @param minRecoveryTimeline the timeline of that position; null on a primary
-/// @param rewindable true when `wal_log_hints` is on or data checksums are, so that `pg_rewind`
-///   works
-/// @param shutdown after a clean shutdown as primary: where the shutdown checkpoint lies, as
-///   replicas must have it, and the position to publish; null otherwise
+/// @param state the database cluster state
+/// @param checkpoint the location of the latest checkpoint record
+/// @param timeline the timeline of the latest checkpoint
+/// @param minRecoveryEnd the minimum recovery point; null on a primary
+/// @param minRecoveryTimeline the timeline of that point; null on a primary
+/// @param rewindable whether `wal_log_hints` or data checksums are enabled, as `pg_rewind` requires
+/// @param shutdown the positions after a clean shutdown of a primary; otherwise null
 public record ControlData(
         SystemId systemId,
         State state,
@@ -23,17 +21,18 @@ public record ControlData(
         boolean rewindable,
         @Nullable Shutdown shutdown) {
 
-    /// The latest timeline that the data has been on. The end of recovery shows in the minimum
-    /// recovery point before it shows in a checkpoint.
+    /// Returns the latest timeline of the data. After the end of recovery, the minimum recovery
+    /// point shows the new timeline before the next checkpoint does.
     public Timeline latestTimeline() {
         return minRecoveryTimeline != null && minRecoveryTimeline.isAfter(timeline)
                 ? minRecoveryTimeline
                 : timeline;
     }
 
-    /// @param checkpoint the shutdown checkpoint record
-    /// @param publish what to publish as the last position: the record before it when that is a WAL
-    ///   switch
+    /// The WAL positions of a clean shutdown.
+    ///
+    /// @param checkpoint the shutdown checkpoint record, which replicas must receive
+    /// @param publish the position to publish; that of the previous record if it is a WAL switch
     public record Shutdown(Lsn checkpoint, Lsn publish) {}
 
     /// PostgreSQL's `Database cluster state`.
@@ -66,7 +65,7 @@ public record ControlData(
             return UNKNOWN;
         }
 
-        /// Clean or not, the last server on this data was a primary.
+        /// Whether the last server on this data was a primary, regardless of how it stopped.
         public boolean wasPrimary() {
             return this == IN_PRODUCTION
                     || this == SHUTTING_DOWN

@@ -3,14 +3,14 @@ package io.tamada.ha.model;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is known about the local data directory besides the state of its server.
+/// Properties of the local data directory, other than the server state.
 ///
-/// @param location opaque identifiers of this directory on this running machine. Two agents manage
-///   the same directory when they share one. Empty when unknown
-/// @param history the history of the timeline that the running server is on; null when unknown
-/// @param interrupted work on the directory that was started and did not finish
-/// @param readsArchive as a standby it may fetch WAL and timeline histories from an archive; true
-///   when unknown
+/// @param location opaque identifiers of this directory on this host since its last boot; empty if
+///   unknown. Two agents that share an identifier manage the same directory
+/// @param history the timeline history of the running server; null if unknown
+/// @param interrupted an operation on the directory that started but did not finish
+/// @param readsArchive whether a standby may fetch WAL and history files from an archive; true if
+///   unknown
 public record DataFacts(
         Set<String> location,
         @Nullable TimelineHistory history,
@@ -20,12 +20,12 @@ public record DataFacts(
     /// Nothing is known.
     public static final DataFacts NONE = new DataFacts(Set.of(), null, Interrupted.NOTHING);
 
-    /// Work that leaves a directory which looks complete but must not be started as usual.
+    /// An interrupted operation. The directory looks complete but must not be started normally.
     public enum Interrupted {
         NOTHING,
         /// The data was created or restored, but its recovery or `post_bootstrap` did not finish.
         BOOTSTRAP,
-        /// `pg_rewind` changed some files and not others.
+        /// `pg_rewind` modified only some of the files.
         REWIND
     }
 
@@ -33,7 +33,7 @@ public record DataFacts(
         location = Set.copyOf(location);
     }
 
-    /// Without knowledge of an archive.
+    /// Creates the facts without information about an archive.
     public DataFacts(
             Set<String> location, @Nullable TimelineHistory history, Interrupted interrupted) {
         this(location, history, interrupted, true);

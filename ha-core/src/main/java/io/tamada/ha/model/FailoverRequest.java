@@ -4,18 +4,17 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// What an operator asked for in the `/failover` key.
+/// An operator's request in the `/failover` key.
 public sealed interface FailoverRequest {
 
-    /// Promote this candidate whoever leads, or if nobody does; data loss is accepted.
+    /// Promote the candidate regardless of the current leader, if any. Data loss is accepted.
     record Failover(MemberName candidate) implements FailoverRequest {}
 
-    /// Move the role away from `leader`, to `candidate` or to whoever is best.
+    /// Move the leader role from `leader` to `candidate`, or to the best candidate.
     ///
-    /// @param scheduledAt null for "now"
-    /// @param maxGap how long clients may wait for the candidate to have everything; when it hasn't
-    ///   by then, the old leader goes on. Null for as long as the shutdown takes and
-    ///   `retry_timeout` after it.
+    /// @param scheduledAt null for an immediate switchover
+    /// @param maxGap how long clients may wait for the candidate to receive all WAL before the old
+    ///   leader resumes; null for the duration of the shutdown plus `retry_timeout`
     record Switchover(
             MemberName leader,
             @Nullable MemberName candidate,
@@ -29,9 +28,9 @@ public sealed interface FailoverRequest {
         }
     }
 
-    /// A moment as the operator wrote it, kept to the letter for display, and what it means.
+    /// A timestamp with its original text, which is kept for display.
     ///
-    /// @param instant null when the text can't be understood
+    /// @param instant null if the text is not a valid timestamp
     record Schedule(String text, @Nullable Instant instant) {}
 
     default @Nullable MemberName target() {

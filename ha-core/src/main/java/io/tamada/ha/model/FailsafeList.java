@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Who decides, while the store is silent, whether the primary may go on: what `/failsafe` says.
+/// The `/failsafe` key: the members whose consent keeps the primary running while the DCS is
+/// unreachable.
 ///
-/// @param members name to REST address, the leader among them
-/// @param promise where a majority decides: for how long, at most, a member's word binds it, and
-///   nobody takes over without a majority's votes. Null where the primary needs the consent of all,
-///   and whoever takes over needs none: Patroni's rule
+/// @param members the REST API URL of each member, including the leader
+/// @param promise in quorum failsafe mode, the maximum time that a consent or vote binds a member;
+///   a failover then requires a majority of votes. Null under Patroni's rule, where the primary
+///   needs the consent of all members and a failover needs no votes
 public record FailsafeList(Map<MemberName, String> members, @Nullable Duration promise) {
 
-    /// Fewer members than this are no better off with a majority than with all.
+    /// The smallest cluster in which a majority is fewer than all members.
     public static final int MAJORITY_OF = 3;
 
     public static final FailsafeList EMPTY = new FailsafeList(Map.of(), null);
@@ -23,7 +24,7 @@ public record FailsafeList(Map<MemberName, String> members, @Nullable Duration p
         members = Collections.unmodifiableMap(new TreeMap<>(members));
     }
 
-    /// A list by Patroni's rule.
+    /// Creates a list that follows Patroni's rule.
     public static FailsafeList ofAll(Map<MemberName, String> members) {
         return new FailsafeList(members, null);
     }
@@ -36,12 +37,13 @@ public record FailsafeList(Map<MemberName, String> members, @Nullable Duration p
         return members.containsKey(name);
     }
 
-    /// True where a majority decides.
+    /// Whether a failover requires a majority of votes.
     public boolean needsVotes() {
         return promise != null;
     }
 
-    /// Everybody in either list, bound for the shorter time: what holds whichever of them counts.
+    /// Returns the union of both lists with the shorter promise. The result is safe whichever list
+    /// is in effect.
     public FailsafeList or(FailsafeList other) {
         Map<MemberName, String> all = new TreeMap<>(other.members);
         all.putAll(members);
@@ -50,7 +52,7 @@ public record FailsafeList(Map<MemberName, String> members, @Nullable Duration p
         return new FailsafeList(all, shorter ? theirs : promise);
     }
 
-    /// How many are a majority.
+    /// Returns the number of members that form a majority.
     public int majority() {
         return members.size() / 2 + 1;
     }

@@ -1,12 +1,12 @@
 package io.tamada.ha.model;
 
-/// What keeps a primary in charge while the store is silent.
+/// The condition under which a primary keeps running while the DCS is unreachable.
 public enum FailsafeMode {
-    /// Nothing: it demotes.
+    /// Never. The primary is demoted.
     OFF,
-    /// Every other member accepts its message. Patroni's rule, and the only one in a mixed cluster.
+    /// All other members consent. This is Patroni's rule, and the only one used in a mixed cluster.
     ALL,
-    /// A majority consents, and nobody takes over without a majority's votes. In force with three
-    /// members or more that all know of it; else as [#ALL].
+    /// A majority consents, and a failover requires a majority of votes. Needs at least three
+    /// members that all support this mode; otherwise behaves like [#ALL].
     QUORUM
 }

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The three timings that everything else is measured by.
+/// The three base timings of the HA loop.
 ///
-/// @param ttl how long the leader lease lives without renewal
-/// @param loopWait the longest pause between two looks at the world
-/// @param retryTimeout the deadline of one operation on the store or on PostgreSQL
+/// @param ttl how long the leader lease lasts without renewal
+/// @param loopWait the maximum interval between two HA cycles
+/// @param retryTimeout the timeout of one operation on the DCS or PostgreSQL
 public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) {
 
     public static final HaTimings DEFAULT =
             new HaTimings(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(10));
 
-    /// The shortest legal `ttl`, in seconds.
+    /// The minimum `ttl`, in seconds.
     public static final int TTL_MIN = 3;
 
     public HaTimings {
@@ -29,10 +29,11 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
         }
     }
 
-    /// Timings that hold, from numbers that may not, with a sentence for each that was changed.
+    /// Adjusts the given values to consistent timings, with a message for each change.
     ///
-    /// Source: the timing rule that Patroni members apply; they raise `ttl` to 20 and
-    /// `retry_timeout` to 3, here 3 and, below a `ttl` of 20, 1 are legal.
+    /// This follows Patroni's timing rule with lower minimums. Patroni raises `ttl` to 20 and
+    /// `retry_timeout` to 3. Here `ttl` can be 3, and `retry_timeout` can be 1 if `ttl` is below
+    /// 20.
     public static Adjusted adjusted(long ttl, long loopWait, long retryTimeout) {
         List<String> notes = new ArrayList<>();
         long t = raised("ttl", ttl, TTL_MIN, notes);
@@ -76,7 +77,9 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
         return value;
     }
 
-    /// @param notes what had to be changed; empty when nothing
+    /// Timings after adjustment.
+    ///
+    /// @param notes a message for each adjusted value
     public record Adjusted(HaTimings timings, List<String> notes) {
         public Adjusted {
             notes = List.copyOf(notes);

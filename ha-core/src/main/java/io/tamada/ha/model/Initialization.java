@@ -1,23 +1,24 @@
 package io.tamada.ha.model;
 
-/// What the `/initialize` key says about the cluster's birth.
+/// The bootstrap state in the `/initialize` key.
 public sealed interface Initialization {
 
-    /// Nobody has initialised the cluster yet: a bootstrap race is open.
+    /// The cluster is not initialized, so any member may bootstrap it.
     record Absent() implements Initialization {}
 
-    /// A member is bootstrapping right now (the key is there, and empty), or was when it went away.
+    /// The key exists but is empty: a member is bootstrapping the cluster, or failed while doing
+    /// so.
     ///
-    /// @param claim the key's revision, which tells one attempt from the next
+    /// @param claim the revision of the key, which identifies the attempt
     record InProgress(Revision claim) implements Initialization {}
 
     /// The cluster exists and has this system identifier.
     record Done(SystemId systemId) implements Initialization {}
 
-    /// The key holds a text that is neither empty nor a system identifier.
+    /// The value is neither empty nor a system identifier.
     record Unreadable(String text) implements Initialization {}
 
-    /// Reads the text of a key that is there.
+    /// Parses the value of an existing key.
     static Initialization parse(String text, Revision revision) {
         if (text.isEmpty()) {
             return new InProgress(revision);

@@ -3,12 +3,14 @@ package io.tamada.ha.model;
 /// The `/leader` key: free, or held by a member.
 public sealed interface LeaderKey {
 
-    /// Nobody holds it, or the store judged the holder's lease expired.
+    /// The key does not exist, or its lease has expired.
     record Free() implements LeaderKey {}
 
-    /// @param name the holder; usually but not necessarily a member that the view lists
-    /// @param revision the key's version
-    /// @param session the store's token of the holder's lease or session; empty where the store has
+    /// A member holds the key.
+    ///
+    /// @param name the holder, which may be missing from the members of the view
+    /// @param revision the version of the key
+    /// @param session the backend's identifier of the lease or session; empty if the backend has
     ///   none
     record HeldBy(MemberName name, Revision revision, String session) implements LeaderKey {}
 

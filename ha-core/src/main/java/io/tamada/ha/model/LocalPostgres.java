@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the local PostgreSQL is doing, as one look found it.
+/// The state of the local PostgreSQL server, as found by one probe.
 public sealed interface LocalPostgres {
 
-    /// No usable data directory.
+    /// There is no usable data directory.
     ///
-    /// @param problem why it can't be read; null when it is simply empty or missing
+    /// @param problem why it cannot be used, and the action to take; null if it is empty or missing
     record NoData(@Nullable String problem) implements LocalPostgres {}
 
-    /// Data, but no postmaster.
+    /// The data directory exists, but no postmaster is running.
     ///
-    /// @param control null when `pg_controldata` gave nothing usable
-    /// @param crashed it ended without having been asked to by us
-    /// @param standbySignal the data is marked to start as a standby
-    /// @param backupLabel the data came from a base backup and never started
-    /// @param lastFailure why the last start failed; null when it didn't
+    /// @param control null if `pg_controldata` returned nothing usable
+    /// @param crashed whether the server exited without a request from the agent
+    /// @param standbySignal whether the data is marked to start as a standby
+    /// @param backupLabel whether the data is a base backup that has never been started
+    /// @param lastFailure why the last start failed; null if it did not fail
     record Stopped(
             @Nullable ControlData control,
             boolean crashed,
@@ -29,10 +29,10 @@ public sealed interface LocalPostgres {
             @Nullable String lastFailure)
             implements LocalPostgres {}
 
-    /// A postmaster that doesn't accept connections yet.
+    /// The postmaster is running but does not accept connections yet.
     ///
-    /// @param upstream what a standby is configured to follow; null when that can't be told
-    /// @param elapsed since it was started or first seen starting
+    /// @param upstream the configured upstream of a standby; null if unknown
+    /// @param elapsed the time since it was started or first seen starting
     record Starting(
             @Nullable ControlData control,
             boolean standby,
@@ -40,21 +40,22 @@ public sealed interface LocalPostgres {
             Duration elapsed)
             implements LocalPostgres {}
 
-    /// A postmaster that is on its way down.
+    /// The postmaster is shutting down.
     ///
-    /// @param control shows the shutdown checkpoint as soon as it is written
+    /// @param control contains the shutdown checkpoint as soon as it is written
     record Stopping(@Nullable ControlData control, boolean wasPrimary) implements LocalPostgres {}
 
-    /// A server in recovery.
+    /// The server is in recovery.
     ///
-    /// @param received how much WAL it has, as far as it was received or is replayed to the end;
-    ///   zero while it still replays what it had before it was started
-    /// @param replayed how much is applied
-    /// @param replayedAt commit time of the last replayed transaction
-    /// @param replayPaused replay stands still, by hand or for want of parameters
+    /// @param received the end of the WAL that was received or fully replayed; zero while the
+    ///   server replays the WAL it had at startup
+    /// @param replayed the replay position
+    /// @param replayedAt the commit time of the last replayed transaction
+    /// @param replayPaused whether replay is paused, manually or because of insufficient parameter
+    ///   settings
     /// @param replicationState `streaming`, `in archive recovery` or null
-    /// @param upstream what it is configured to follow; null when that can't be told
-    /// @param sourceEnd the source's own position as it last reported it
+    /// @param upstream the configured upstream; null if unknown
+    /// @param sourceEnd the WAL position last reported by the upstream
     record Standby(
             Server server,
             Lsn received,
@@ -66,7 +67,7 @@ public sealed interface LocalPostgres {
             @Nullable Lsn sourceEnd)
             implements LocalPostgres {
 
-        /// The furthest WAL this server has.
+        /// Returns the end of the WAL on this server.
         public Lsn position() {
             return Lsn.max(received, replayed);
         }
@@ -75,21 +76,21 @@ public sealed interface LocalPostgres {
             return "streaming".equals(replicationState);
         }
 
-        /// It replays the WAL that it had when it was started: how much that is will show at the
-        /// end.
+        /// Whether the server is still replaying the WAL it had at startup. The end of that WAL is
+        /// not known until replay reaches it.
         public boolean isReplayingOwn() {
             return received.isZero();
         }
     }
 
-    /// A server that accepts writes.
+    /// The server accepts writes.
     ///
-    /// @param position flushed WAL
-    /// @param synchronousStandbyNames the setting as it runs
-    /// @param synchronousCommit the setting as it runs
-    /// @param history the server's own timeline history; null when not read
-    /// @param checkpointed the control file is on the running timeline: the checkpoint after
-    ///   promotion is done
+    /// @param position the WAL flush position
+    /// @param synchronousStandbyNames the current value of the setting
+    /// @param synchronousCommit the current value of the setting
+    /// @param history the server's timeline history; null if it was not read
+    /// @param checkpointed whether the checkpoint after promotion is complete, so that the control
+    ///   file shows the current timeline
     record Primary(
             Server server,
             Lsn position,
@@ -99,19 +100,19 @@ public sealed interface LocalPostgres {
             boolean checkpointed)
             implements LocalPostgres {}
 
-    /// A postmaster that lives but can't be asked.
+    /// The postmaster is running, but the agent cannot query it.
     ///
-    /// @param wasPrimary what it was when last asked
-    /// @param elapsed since the first look that failed
+    /// @param wasPrimary whether it was a primary at the last successful probe
+    /// @param elapsed the time since the first failed probe
     record Unresponsive(
             @Nullable ControlData control, boolean wasPrimary, Duration elapsed, String problem)
             implements LocalPostgres {}
 
-    /// What primaries and standbys have in common.
+    /// The properties common to primaries and standbys.
     ///
-    /// @param version as `server_version_num`, for instance 150018
-    /// @param timeline null when a standby can't tell
-    /// @param slots by name
+    /// @param version `server_version_num`, for example 150018
+    /// @param timeline null if a standby cannot report it
+    /// @param slots the replication slots, by name
     record Server(
             SystemId systemId,
             int version,
@@ -128,7 +129,7 @@ public sealed interface LocalPostgres {
         }
     }
 
-    /// The running server; null unless it answered.
+    /// Returns the running server; null unless it responded to the probe.
     default @Nullable Server running() {
         return switch (this) {
             case Standby s -> s.server();
@@ -137,12 +138,12 @@ public sealed interface LocalPostgres {
         };
     }
 
-    /// What the data directory's control file says; null where it was not read.
+    /// Returns the contents of the control file; null if it was not read.
     default @Nullable ControlData control() {
         return null;
     }
 
-    /// Which cluster the data belongs to; null when that can't be told.
+    /// Returns the system identifier of the data; null if unknown.
     default @Nullable SystemId systemId() {
         Server server = running();
         if (server != null) {
@@ -152,7 +153,7 @@ public sealed interface LocalPostgres {
         return control == null ? null : control.systemId();
     }
 
-    /// The latest timeline of the data; null when that can't be told.
+    /// Returns the latest timeline of the data; null if unknown.
     default @Nullable Timeline timeline() {
         Server server = running();
         if (server != null) {
@@ -162,7 +163,8 @@ public sealed interface LocalPostgres {
         return control == null ? null : control.latestTimeline();
     }
 
-    /// Accepts writes, or did when it was last asked and still lives.
+    /// Whether the server accepts writes, or is still running and did so at the last successful
+    /// probe.
     default boolean mayAcceptWrites() {
         return switch (this) {
             case Primary _ -> true;
@@ -173,7 +175,7 @@ public sealed interface LocalPostgres {
         };
     }
 
-    /// A postmaster lives.
+    /// Whether a postmaster is running.
     default boolean isUp() {
         return !(this instanceof NoData) && !(this instanceof Stopped);
     }

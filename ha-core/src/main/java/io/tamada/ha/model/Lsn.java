@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// A position in the write-ahead log, as an absolute byte offset.
 ///
-/// Positions on different timelines can't be compared by offset alone; see [TimelineHistory].
+/// Positions on different timelines cannot be compared by offset alone; see [TimelineHistory].
 public record Lsn(long value) implements Comparable<Lsn> {
 
     public static final Lsn ZERO = new Lsn(0);
@@ -19,7 +19,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
         return value == 0 ? ZERO : new Lsn(value);
     }
 
-    /// Reads PostgreSQL's text form, two hexadecimal numbers with a slash: `16/B374D848`.
+    /// Parses PostgreSQL's text form, for example `16/B374D848`.
     public static Lsn parse(String text) {
         int slash = text.indexOf('/');
         try {
@@ -32,7 +32,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
         }
     }
 
-    /// Bytes from `other` to this position; negative when this one is behind.
+    /// Returns the bytes from `other` to this position; negative if this position is behind.
     public long minus(Lsn other) {
         return value - other.value;
     }

@@ -1,13 +1,12 @@
 package io.tamada.ha.model;
 
-/// The name of a member: unique in its cluster, also its `application_name` in streaming
+/// The name of a member. It is unique in the cluster and is the `application_name` for streaming
 /// replication.
 ///
-/// @param value the name as configured; neither blank nor the placeholder that strict synchronous
-///   mode reserves
+/// @param value the configured name; must not be blank or [#RESERVED]
 public record MemberName(String value) implements Comparable<MemberName> {
 
-    /// Stands in `synchronous_standby_names` where strict synchronous mode has no standby to name.
+    /// The placeholder in `synchronous_standby_names` when strict synchronous mode has no standby.
     public static final String RESERVED = "__patroni_strict_sync_replica_placeholder__";
 
     public MemberName {
@@ -24,7 +23,7 @@ public record MemberName(String value) implements Comparable<MemberName> {
         return new MemberName(value);
     }
 
-    /// Synchronous replication compares names without regard to case, as PostgreSQL does.
+    /// Compares names case-insensitively, as PostgreSQL does for synchronous replication.
     public boolean sameStandby(MemberName other) {
         return value.equalsIgnoreCase(other.value);
     }

@@ -3,7 +3,7 @@ package io.tamada.ha.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a member says it is.
+/// The published role of a member.
 public enum MemberRole {
     PRIMARY,
     STANDBY_LEADER,
@@ -12,12 +12,12 @@ public enum MemberRole {
     PROMOTED,
     UNINITIALIZED;
 
-    /// The word used in the member key and over REST.
+    /// Returns the value used in the member key and the REST API.
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Reads a role word; `master` is what old members say for `primary`.
+    /// Parses a role. Accepts `master`, which older members publish instead of `primary`.
     public static Optional<MemberRole> of(String text) {
         if (text.equals("master")) {
             return Optional.of(PRIMARY);
@@ -30,7 +30,7 @@ public enum MemberRole {
         return Optional.empty();
     }
 
-    /// True for a server that accepts writes, or is on its way out of recovery.
+    /// Whether the server accepts writes or is being promoted.
     public boolean isPrimary() {
         return this == PRIMARY || this == PROMOTED;
     }

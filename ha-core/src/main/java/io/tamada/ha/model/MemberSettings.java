@@ -2,19 +2,19 @@ package io.tamada.ha.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// What this member was configured with, as far as the policy cares.
+/// The local settings that the policy depends on.
 ///
-/// @param name this member
-/// @param apiUrl where peers reach its REST API
-/// @param connUrl where clients reach its PostgreSQL
-/// @param tags what it may become
-/// @param mayInitialize it has a `bootstrap` section
+/// @param name the member name
+/// @param apiUrl the URL of its REST API for other members
+/// @param connUrl the URL of its PostgreSQL server for clients
+/// @param tags the configured tags
+/// @param mayInitialize whether the configuration has a `bootstrap` section
 /// @param useRewind `use_pg_rewind`
-/// @param removeDataOnRewindFailure clone again when `pg_rewind` failed for good
-/// @param removeDataOnDivergedTimelines clone again when rewind isn't possible
-/// @param removeDataOnMissingWal clone again when the WAL that comes next is gone
-/// @param cloneWithoutLeader some replica method needs no running source
-/// @param proxyUrl where clients reach its PostgreSQL through a proxy; null without one
+/// @param removeDataOnRewindFailure whether to reinitialize after `pg_rewind` fails permanently
+/// @param removeDataOnDivergedTimelines whether to reinitialize if a rewind is not possible
+/// @param removeDataOnMissingWal whether to reinitialize if required WAL has been removed
+/// @param cloneWithoutLeader whether a replica creation method works without a running source
+/// @param proxyUrl the URL of a proxy in front of PostgreSQL; null if there is none
 public record MemberSettings(
         MemberName name,
         String apiUrl,
@@ -28,7 +28,7 @@ public record MemberSettings(
         boolean cloneWithoutLeader,
         @Nullable String proxyUrl) {
 
-    /// Without a proxy.
+    /// Creates settings without a proxy.
     public MemberSettings(
             MemberName name,
             String apiUrl,
@@ -54,7 +54,7 @@ public record MemberSettings(
                 null);
     }
 
-    /// A member that may do everything and removes nothing.
+    /// Creates settings without tags that allow bootstrap and `pg_rewind`, and never remove data.
     public static MemberSettings of(MemberName name, String apiUrl, String connUrl) {
         return new MemberSettings(
                 name, apiUrl, connUrl, Tags.NONE, true, true, false, false, false, false);

@@ -7,27 +7,27 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a member publishes about itself in `/members/<name>`.
+/// The status that a member publishes in `/members/<name>`.
 ///
-/// State and role are kept as the member wrote them, since members of other versions may use words
-/// we don't know.
+/// State and role are kept as strings, because members of other versions may publish unknown
+/// values.
 ///
 /// @param connUrl `postgres://host:port/database`, without credentials
-/// @param apiUrl where its REST API answers; a member without one takes no part in races
-/// @param state one of [PostgresState]'s texts
-/// @param role one of [MemberRole]'s texts
-/// @param version the agent's version, dotted; a Patroni version for compatibility
-/// @param proxyUrl an address in front of the member
-/// @param checkpointAfterPromote false while a promoted leader has not finished its first
-///   checkpoint; else null
-/// @param position primary: flushed; standby: the greater of received and replayed; null when
-///   unknown
-/// @param replayed of a standby
-/// @param received of a standby
+/// @param apiUrl the URL of its REST API; a member without one does not take part in leader races
+/// @param state the text of a [PostgresState]
+/// @param role the text of a [MemberRole]
+/// @param version a dotted Patroni version, for compatibility
+/// @param proxyUrl the URL of a proxy in front of the member
+/// @param checkpointAfterPromote false until a promoted leader completes its first checkpoint;
+///   otherwise null
+/// @param position the flush position of a primary, or the greater of a standby's receive and
+///   replay positions; null if unknown
+/// @param replayed the replay position of a standby
+/// @param received the receive position of a standby
 /// @param replicationState `streaming` or `in archive recovery`
-/// @param timeline null when unknown
-/// @param paused true when the member acts on the cluster's pause
-/// @param extra fields of its own that a member may add, for instance what software it is
+/// @param timeline null if unknown
+/// @param paused whether the member has entered maintenance mode
+/// @param extra additional fields, such as the software name
 public record MemberStatus(
         MemberName name,
         @Nullable String connUrl,
@@ -48,91 +48,93 @@ public record MemberStatus(
         boolean paused,
         ConfigDocument extra) {
 
-    /// The key of what [#software] returns.
+    /// The field name for [#software].
     public static final String SOFTWARE = "software";
 
-    /// The key of what [#alarm] returns.
+    /// The field name for [#alarm].
     public static final String ALARM = "alarm";
 
-    /// The key of what [#lacksWal] returns.
+    /// The field name for [#lacksWal].
     public static final String MISSING_WAL = "missing_wal";
 
-    /// The key of what [#progress] returns.
+    /// The field name for [#progress].
     public static final String PROGRESS = "progress";
 
-    /// The key of what [#location] returns.
+    /// The field name for [#location].
     public static final String LOCATION = "location";
 
-    /// The key of what [#dataTimeline] returns.
+    /// The field name for [#dataTimeline].
     public static final String DATA_TIMELINE = "data_timeline";
 
-    /// The key of what [#leaseRenewal] returns.
+    /// The field name for [#leaseRenewal].
     public static final String LEASE_RENEWAL = "lease_renewal";
 
-    /// The key of what [#leaseTtl] returns, in milliseconds.
+    /// The field name for [#leaseTtl], in milliseconds.
     public static final String LEASE_TTL = "lease_ttl_ms";
 
-    /// The key of what [#waitsForLease] returns.
+    /// The field name for [#waitsForLease].
     public static final String WAITS_FOR_LEASE = "waits_for_lease";
 
-    /// How the alarm of a demoted cluster begins whose last WAL is not in the archive.
+    /// The prefix of the alarm for a demoted cluster whose last WAL was not archived. Other
+    /// processes match this text.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
-    /// What the alarm of a standby contains that should receive WAL and does not.
+    /// Part of the alarm for a standby that should receive WAL but does not. Used to recognize that
+    /// alarm.
     public static final String NO_WAL = "the standby receives no WAL";
 
-    /// How the alarm of a member begins whose data has diverged from the leader's.
+    /// The prefix of the alarm for data that has diverged from the leader. Other members match this
+    /// text.
     public static final String DIVERGED = "the data has diverged";
 
-    /// How far the member's long task is, a copy of the data for instance; null when none runs, or
-    /// the member doesn't tell.
+    /// Returns the progress of a long task, such as a base backup; null if none is published.
     public @Nullable String progress() {
         return extra.at(PROGRESS) instanceof String text && !text.isBlank() ? text : null;
     }
 
-    /// What the member can't mend by itself, in a sentence that says what to do; null when there is
-    /// nothing, or the member can't tell.
+    /// Returns a problem that needs an operator, with the action to take; null if none is
+    /// published.
     public @Nullable String alarm() {
         return extra.at(ALARM) instanceof String text && !text.isBlank() ? text : null;
     }
 
-    /// The member's [DataFacts#location]; empty when it does not publish one.
+    /// Returns the member's [DataFacts#location]; empty if none is published.
     public Set<String> location() {
         return extra.at(LOCATION) instanceof String text && !text.isBlank()
                 ? Set.copyOf(List.of(text.split(" ", -1)))
                 : Set.of();
     }
 
-    /// The timeline of a member whose server does not answer yet but may lead once it does; else
-    /// null.
+    /// Returns the timeline of a member whose server is not available yet but could become the
+    /// leader; otherwise null.
     public @Nullable Timeline dataTimeline() {
         long value = Values.integer(extra.at(DATA_TIMELINE)).orElse(0);
         return value > 0 && value <= Integer.MAX_VALUE ? Timeline.of((int) value) : null;
     }
 
-    /// A text that changes with every renewal of the leader lease. Null when the member does not
-    /// act on a lease, or does not say.
+    /// Returns a token that changes with every renewal of the leader lease; null if the member is
+    /// not using a lease or publishes no token.
     public @Nullable String leaseRenewal() {
         return extra.at(LEASE_RENEWAL) instanceof String text ? text : null;
     }
 
-    /// For how long that renewal was granted; zero when the member does not say.
+    /// Returns the granted duration of that renewal; zero if none is published.
     public Duration leaseTtl() {
         return Duration.ofMillis(
                 Math.clamp(Values.integer(extra.at(LEASE_TTL)).orElse(0), 0, Integer.MAX_VALUE));
     }
 
-    /// Whether the member waits for a lease to run out when the leader key vanishes early.
+    /// Whether the member waits for lease expiry if the leader key disappears early.
     public boolean waitsForLease() {
         return Boolean.TRUE.equals(extra.at(WAITS_FOR_LEASE));
     }
 
-    /// Whether the WAL that the member needs next is gone at its source.
+    /// Whether WAL that the member needs has been removed from its upstream.
     public boolean lacksWal() {
         return Boolean.TRUE.equals(extra.at(MISSING_WAL));
     }
 
-    /// The member's agent and its version; null for a Patroni, which doesn't say.
+    /// Returns the name and version of the member's agent; null for Patroni.
     public @Nullable String software() {
         return extra.at(SOFTWARE) instanceof String text ? text : null;
     }
@@ -153,7 +155,7 @@ public record MemberStatus(
         return knownRole().map(MemberRole::isPrimary).orElse(false);
     }
 
-    /// Whether something takes effect with a restart only; older members don't say what.
+    /// Whether a parameter change requires a restart. Older members do not publish which one.
     public boolean isRestartPending() {
         return pendingRestart.isPending() || Boolean.TRUE.equals(extra.at("pending_restart"));
     }
@@ -184,7 +186,7 @@ public record MemberStatus(
         return b;
     }
 
-    /// Starts as a running replica without positions.
+    /// Builds a status, starting from a running replica without WAL positions.
     public static final class Builder {
         private final MemberName name;
         private @Nullable String connUrl;

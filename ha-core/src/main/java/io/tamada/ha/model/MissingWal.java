@@ -2,10 +2,9 @@ package io.tamada.ha.model;
 
 import java.time.Duration;
 
-/// The WAL that a standby needs next is gone at its source: it stays behind for ever, however long
-/// it tries.
+/// WAL that a standby needs has been removed from its upstream, so streaming cannot resume.
 ///
-/// @param problem what is gone where, in a sentence for operators
-/// @param archive the standby looks in an archive as well, which may bring it after all
-/// @param elapsed since it was first noticed
+/// @param problem a message for operators that says what is missing and where
+/// @param archive whether the standby also reads an archive, which may still have the WAL
+/// @param elapsed the time since this was first detected
 public record MissingWal(String problem, boolean archive, Duration elapsed) {}

@@ -1,4 +1,4 @@
 package io.tamada.ha.model;
 
-/// Another member, and where its REST API answers.
+/// Another member and the URL of its REST API.
 public record Peer(MemberName name, String apiUrl) {}

@@ -2,19 +2,20 @@ package io.tamada.ha.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a peer said when asked over REST.
+/// The response of a peer to a status request.
 public sealed interface PeerAnswer {
 
-    /// @param inRecovery false for a server that accepts writes
-    /// @param position the furthest WAL it has; zero when it says nothing of it
-    /// @param timeline null when it doesn't say
-    /// @param watchdogFailed it can't lead now: for want of a watchdog that it needs, or of
-    ///   storage, or since its data has diverged
-    /// @param leaseGeneration the lease it saw when it stopped its WAL receiver: positions of one
-    ///   generation are final and comparable; null when the peer doesn't do that, as Patroni
-    ///   members don't
-    /// @param replaying it has been started and still replays the WAL that it had: its position is
-    ///   less than what it has
+    /// The peer responded.
+    ///
+    /// @param inRecovery false if the server accepts writes
+    /// @param position the end of its WAL; zero if not reported
+    /// @param timeline null if not reported
+    /// @param watchdogFailed whether it cannot be promoted, because of an unavailable required
+    ///   watchdog, a storage fault or diverged data
+    /// @param leaseGeneration the lease whose end caused it to stop its WAL receiver; positions of
+    ///   the same generation are final and comparable. Null if not reported, as with Patroni
+    /// @param replaying whether it is still replaying the WAL it had at startup, so that it has
+    ///   more WAL than its position shows
     record Answered(
             boolean inRecovery,
             Lsn position,

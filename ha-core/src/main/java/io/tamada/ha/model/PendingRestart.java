@@ -4,9 +4,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Settings that take effect only with a restart of PostgreSQL.
+/// Parameter changes that take effect only after a PostgreSQL restart.
 ///
-/// @param reasons setting to its running and its wanted value, in human units
+/// @param reasons the current and new value of each parameter, in human-readable units
 public record PendingRestart(Map<String, Change> reasons) {
 
     public record Change(String oldValue, String newValue) {}

@@ -3,8 +3,8 @@ package io.tamada.ha.model;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// What a member says of its PostgreSQL. The order is the numeric index that metrics publish; it
-/// never changes.
+/// The published state of a member's PostgreSQL server. Metrics expose the ordinal, so the order
+/// must not change.
 public enum PostgresState {
     INITIALIZING("initializing new cluster"),
     INITDB_FAILED("initdb failed"),
@@ -28,7 +28,7 @@ public enum PostgresState {
         this.text = text;
     }
 
-    /// The word used in the member key and over REST.
+    /// Returns the value used in the member key and the REST API.
     public String text() {
         return text;
     }

@@ -1,18 +1,18 @@
 package io.tamada.ha.model;
 
-/// How many standbys must confirm a commit, and which.
+/// Defines which standbys, and how many, must confirm a commit.
 public sealed interface ReplicationMode {
 
-    /// A commit waits for nobody.
+    /// Commits do not wait for a standby.
     record Asynchronous() implements ReplicationMode {}
 
-    /// A commit waits for named standbys.
+    /// Commits wait for specific standbys.
     ///
-    /// @param nodeCount how many, at least 1
-    /// @param strict true when commits wait even while no standby is there
+    /// @param nodeCount the number of standbys, at least 1
+    /// @param strict whether commits wait even if no standby is available
     record Priority(int nodeCount, boolean strict) implements ReplicationMode {}
 
-    /// A commit waits for any `nodeCount` of the standbys.
+    /// Commits wait for any `nodeCount` standbys.
     record Quorum(int nodeCount, boolean strict) implements ReplicationMode {}
 
     static ReplicationMode asynchronous() {
@@ -27,7 +27,7 @@ public sealed interface ReplicationMode {
         return this instanceof Quorum;
     }
 
-    /// The number of synchronous standbys wanted; 0 when asynchronous.
+    /// Returns the configured number of synchronous standbys; 0 in asynchronous mode.
     default int wanted() {
         return switch (this) {
             case Asynchronous() -> 0;

@@ -3,12 +3,12 @@ package io.tamada.ha.model;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Conditions of a restart, all of which must hold, and its time limit.
+/// The conditions and timeout of a restart. All conditions must hold.
 ///
-/// @param role only while the member has this role
-/// @param belowVersion only while the server's version is lower, for instance `15.4`
-/// @param onlyPending only when settings wait for a restart
-/// @param timeout replaces `primary_start_timeout` for this start
+/// @param role restart only if the member has this role
+/// @param belowVersion restart only if the server version is lower than this, for example `15.4`
+/// @param onlyPending restart only if a parameter change requires it
+/// @param timeout overrides `primary_start_timeout` for this start
 public record RestartFilter(
         @Nullable MemberRole role,
         @Nullable String belowVersion,
@@ -17,7 +17,7 @@ public record RestartFilter(
 
     public static final RestartFilter NONE = new RestartFilter(null, null, false, null);
 
-    /// Whether there is nothing to look at before.
+    /// Whether there are no conditions.
     public boolean isUnconditional() {
         return role == null && belowVersion == null && !onlyPending;
     }

@@ -1,7 +1,7 @@
 package io.tamada.ha.model;
 
-/// A store's version token of one key. Opaque: only equality means something, and only within one
-/// store.
+/// An opaque version of a key. Revisions can be compared only for equality, and only within one
+/// DCS.
 public record Revision(String value) {
 
     public static Revision of(long value) {

@@ -3,10 +3,11 @@ package io.tamada.ha.model;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A restart of one member at a given time.
+/// A scheduled restart of one member.
 ///
-/// @param filter what must hold for it to happen
-/// @param at when
-/// @param postmasterStart the server's start time when it was scheduled: another one cancels it
+/// @param filter the conditions of the restart
+/// @param at the scheduled time
+/// @param postmasterStart the server's start time when the restart was scheduled; the restart is
+///   cancelled if this changes
 public record ScheduledRestart(
         RestartFilter filter, Instant at, @Nullable Instant postmasterStart) {}

@@ -3,14 +3,15 @@ package io.tamada.ha.model;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What is known about the local server besides its state: whether it accepts new connections,
-/// whether long work makes progress, and why a standby receives no WAL.
+/// Health details of the local server: whether it accepts new connections, whether long operations
+/// make progress, and why a standby receives no WAL.
 ///
-/// @param connections null while new connections succeed, or when that is not checked
-/// @param progress of a start, stop, promotion or external program; null when none is measured
-/// @param replicationError why a standby can't stream; null when that is not known
-/// @param replayDelayed a standby holds back WAL that it has, as configured, and asks for more only
-///   afterwards
+/// @param connections null if new connections succeed or are not checked
+/// @param progress the progress of a start, stop, promotion or external command; null if none is
+///   measured
+/// @param replicationError why a standby cannot stream; null if unknown
+/// @param replayDelayed whether a standby is delaying replay as configured, and requests more WAL
+///   only afterwards
 public record ServerHealth(
         @Nullable ConnectionFailure connections,
         @Nullable Progress progress,
@@ -20,26 +21,30 @@ public record ServerHealth(
     /// Nothing is known.
     public static final ServerHealth UNKNOWN = new ServerHealth(null, null, null, false);
 
-    /// Why the agent can't connect or can't query.
+    /// Why the agent cannot connect to or query the server.
     public enum Cause {
-        /// The server refuses the agent's login, or the agent can't use its credentials.
+        /// The server rejects the agent's login, or the agent cannot use its credentials.
         LOGIN_REFUSED,
         /// All connection slots are in use.
         NO_FREE_CONNECTION,
-        /// The server works, but is too busy to answer in time.
+        /// The server is running but is too busy to respond in time.
         OVERLOADED,
-        /// Nothing shows that clients are affected: only the agent's own queries or connections
-        /// fail.
+        /// Only the agent's queries or connections fail. There is no evidence that clients are
+        /// affected.
         MONITORING_FAILS,
-        /// No client can connect, for another reason than load or authentication.
+        /// No client can connect, for a reason other than load or authentication.
         NOT_ACCEPTING
     }
 
-    /// @param detail the error of the server or the driver
-    /// @param elapsed since the first failure with this cause
+    /// A failure to connect.
+    ///
+    /// @param detail the error from the server or the driver
+    /// @param elapsed the time since the first failure with this cause
     public record ConnectionFailure(Cause cause, String detail, Duration elapsed) {}
 
-    /// @param subject the process or program that does the work
-    /// @param stalled since it last used the processor or the disk
+    /// The progress of a long operation.
+    ///
+    /// @param subject the process that performs it
+    /// @param stalled the time since that process last used the CPU or the disk
     public record Progress(String subject, Duration stalled) {}
 }

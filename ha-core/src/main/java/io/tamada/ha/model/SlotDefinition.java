@@ -3,11 +3,13 @@ package io.tamada.ha.model;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A permanent replication slot as configured, or a pattern of slots to leave alone.
+/// The configuration of a permanent replication slot.
 public sealed interface SlotDefinition {
 
-    /// @param clusterType `primary` or `standby` to restrict the slot to such clusters; null for
-    ///   both
+    /// A physical slot.
+    ///
+    /// @param clusterType `primary` or `standby` to restrict the slot to that type of cluster; null
+    ///   for both
     record Physical(@Nullable String clusterType) implements SlotDefinition {}
 
     record Logical(String database, String plugin, @Nullable String clusterType)
@@ -15,8 +17,8 @@ public sealed interface SlotDefinition {
 
     @Nullable String clusterType();
 
-    /// Matches a slot when every given attribute is equal; with none given it matches all. A name
-    /// that ends with `*` stands for all that begin so.
+    /// A pattern in `ignore_slots`. It matches a slot if all given attributes are equal, so an
+    /// empty pattern matches every slot. A name that ends with `*` is a prefix.
     record Matcher(
             @Nullable String name,
             @Nullable String type,
@@ -42,7 +44,7 @@ public sealed interface SlotDefinition {
         }
     }
 
-    /// Reads one entry of `slots`; null when it can't be understood.
+    /// Parses one entry of `slots`; returns null if it is invalid.
     static @Nullable SlotDefinition of(@Nullable Object value) {
         if (value == null
                 || Boolean.FALSE.equals(value)

@@ -2,20 +2,20 @@ package io.tamada.ha.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// A replication slot as the local server shows it.
+/// A replication slot on the local server.
 ///
-/// @param logical logical rather than physical
-/// @param active a consumer is connected
-/// @param position physical: `restart_lsn`; logical: `confirmed_flush_lsn`; null when nothing is
-///   reserved
-/// @param database of a logical slot
-/// @param plugin of a logical slot
-/// @param xmin true when the slot holds back vacuum
-/// @param failover PostgreSQL 17 and later carries this slot to standbys by itself
-/// @param synced a copy that PostgreSQL 17 and later made by itself
-/// @param lost the WAL it needs is gone
-/// @param unproven a standby's copy of a logical slot whose source may already have thrown away
-///   rows of the catalogue that the copy needs: used after a promotion, it might fail
+/// @param logical whether the slot is logical rather than physical
+/// @param active whether a consumer is connected
+/// @param position `restart_lsn` of a physical slot or `confirmed_flush_lsn` of a logical slot;
+///   null if no WAL is reserved
+/// @param database the database of a logical slot
+/// @param plugin the output plugin of a logical slot
+/// @param xmin whether the slot holds back vacuum
+/// @param failover whether PostgreSQL (17 and later) synchronizes the slot to standbys
+/// @param synced whether the slot is a copy synchronized by PostgreSQL (17 and later)
+/// @param lost whether the WAL that the slot needs has been removed
+/// @param unproven whether the slot is a standby's copy of a logical slot whose source may have
+///   removed required catalog rows; it could fail after a promotion
 public record SlotFacts(
         boolean logical,
         boolean active,
@@ -28,8 +28,8 @@ public record SlotFacts(
         boolean lost,
         boolean unproven) {
 
-    /// Left from when this standby was a primary: PostgreSQL brings its own copy only when this one
-    /// is gone.
+    /// Whether the slot remains from when this standby was a primary. PostgreSQL synchronizes its
+    /// own copy only after this one is dropped.
     public boolean isLeftover(boolean standby) {
         return standby && logical && failover && !synced;
     }

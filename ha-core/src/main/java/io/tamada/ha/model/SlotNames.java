@@ -1,13 +1,13 @@
 package io.tamada.ha.model;
 
-/// How a member's name becomes the name of its replication slot.
+/// Derives replication slot names from member names.
 public final class SlotNames {
 
     private SlotNames() {}
 
-    /// Lower case; `-` and `.` become `_`; anything else outside `[a-z0-9_]` becomes `u` and its
-    /// code point in at least four digits; cut to 63 characters. Patroni members name slots in the
-    /// same way, so this must not change.
+    /// Returns the slot name of a member. The name is converted to lower case, `-` and `.` become
+    /// `_`, and any other character outside `[a-z0-9_]` becomes `u` followed by its code point in
+    /// at least four digits. The result is truncated to 63 characters. This must match Patroni.
     public static String of(MemberName member) {
         StringBuilder slot = new StringBuilder();
         member.value()

@@ -3,15 +3,15 @@ package io.tamada.ha.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The `standby_cluster` section: this cluster follows another one.
+/// The `standby_cluster` section, which makes this cluster replicate from another one.
 ///
-/// @param host one host or several with commas; null when it lives on the archive alone
+/// @param host one or more comma-separated hosts; null to use only the archive
 /// @param port null for the default
 /// @param primarySlotName the slot to use on the source; null for none
-/// @param createReplicaMethods how the first member is cloned
-/// @param restoreCommand for all members of this cluster
-/// @param archiveCleanupCommand for all members of this cluster
-/// @param recoveryMinApplyDelay for the standby leader only
+/// @param createReplicaMethods the methods for cloning the first member
+/// @param restoreCommand applies to all members of this cluster
+/// @param archiveCleanupCommand applies to all members of this cluster
+/// @param recoveryMinApplyDelay applies only to the standby leader
 public record StandbyCluster(
         @Nullable String host,
         @Nullable Integer port,
@@ -25,7 +25,7 @@ public record StandbyCluster(
         createReplicaMethods = List.copyOf(createReplicaMethods);
     }
 
-    /// Reads the section; null when it names neither host nor port nor restore command.
+    /// Parses the section; returns null if it has no host, port or restore command.
     static @Nullable StandbyCluster of(ConfigDocument section) {
         String host = text(section, "host");
         String port = text(section, "port");
@@ -45,7 +45,8 @@ public record StandbyCluster(
                 text(section, "recovery_min_apply_delay"));
     }
 
-    /// Null for what Patroni takes as not set; templates leave such values in an unused section.
+    /// Returns null for values that Patroni treats as unset. Templates leave such values in an
+    /// unused section.
     private static @Nullable String text(ConfigDocument section, String key) {
         Object value = section.at(key);
         boolean unset = value == null || value.equals(false) || value.equals(0L);

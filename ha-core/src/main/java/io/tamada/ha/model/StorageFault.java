@@ -2,16 +2,15 @@ package io.tamada.ha.model;
 
 import java.time.Duration;
 
-/// The disks under the local data are full, broken, or don't answer.
+/// The storage of the local data is full, faulty or unresponsive.
 ///
-/// @param problem what is wrong, in a sentence for operators
-/// @param answers false when writes don't come back at all, which may be a stall that passes
-/// @param elapsed since it was first noticed
+/// @param problem a message for operators that states the fault and the action to take
+/// @param answers false if writes do not return at all, which may be a temporary stall
+/// @param elapsed the time since the fault was first detected
 public record StorageFault(String problem, boolean answers, Duration elapsed) {
 
-    /// Whether it is time to act: a disk that says no has said so, one that says nothing gets
-    /// `patience`.
-    public boolean isCertain(Duration patience) {
-        return answers || elapsed.compareTo(patience) >= 0;
+    /// Whether to act on the fault: immediately for a write error, and after `timeout` for a stall.
+    public boolean isCertain(Duration timeout) {
+        return answers || elapsed.compareTo(timeout) >= 0;
     }
 }

@@ -6,14 +6,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The `/sync` key: which members are certain to hold every acknowledged commit.
+/// The `/sync` key: the members that are known to have every acknowledged commit.
 ///
-/// @param leader the primary that wrote it; null when synchronous replication isn't active
+/// @param leader the primary that wrote the key; null if synchronous replication is not active
 /// @param standbys the voters, sorted
-/// @param quorum how many voters besides itself a candidate must hear; 0 in priority mode
+/// @param quorum the number of other voters that a candidate must reach; 0 in priority mode
 public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> standbys, int quorum) {
 
-    /// No leader, no voters: the asynchronous rules apply.
+    /// An empty key, under which the asynchronous rules apply.
     public static final SyncState EMPTY = new SyncState(null, new TreeSet<>(), 0);
 
     public SyncState {
@@ -22,7 +22,7 @@ public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> stand
             throw new IllegalArgumentException(
                     "sync: quorum "
                             + quorum
-                            + " can't be reached by "
+                            + " cannot be reached with "
                             + standbys.size()
                             + " voters");
         }
@@ -47,7 +47,7 @@ public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> stand
         return standbys.stream().anyMatch(name::sameStandby);
     }
 
-    /// Leader or voter.
+    /// Whether the member is the leader or a voter.
     public boolean includes(MemberName name) {
         return isLeader(name) || lists(name);
     }

@@ -1,6 +1,7 @@
 package io.tamada.ha.model;
 
-/// PostgreSQL's system identifier, made by `initdb`: equal on all members of one cluster.
+/// The PostgreSQL system identifier. `initdb` generates it, and it is the same on all members of a
+/// cluster.
 ///
 /// @param value at least ten decimal digits
 public record SystemId(String value) {

@@ -5,8 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A member's tags: what it may become and what it is used for, in the order and with the types of
-/// its YAML.
+/// The tags of a member, with the order and value types of its YAML configuration.
 public record Tags(Map<String, Object> all) {
 
     public static final Tags NONE = new Tags(Map.of());
@@ -15,25 +14,26 @@ public record Tags(Map<String, Object> all) {
         all = Collections.unmodifiableMap(new LinkedHashMap<>(all));
     }
 
-    /// True for a member that never promotes on its own: tagged so, or of priority 0 or less.
+    /// Whether the member is excluded from automatic promotion, by `nofailover` or a priority of 0
+    /// or less.
     public boolean noFailover() {
         return all.containsKey("nofailover")
                 ? isTrue("nofailover")
                 : priority("failover_priority") <= 0;
     }
 
-    /// Decides between candidates at an equal WAL position; higher wins. 0 for a member that never
-    /// promotes.
+    /// Returns the priority among candidates with the same WAL position. The highest wins; 0 means
+    /// never.
     public int failoverPriority() {
         return noFailover() ? 0 : priority("failover_priority");
     }
 
-    /// True for a member that is never a synchronous standby.
+    /// Whether the member must not be a synchronous standby.
     public boolean noSync() {
         return all.containsKey("nosync") ? isTrue("nosync") : priority("sync_priority") <= 0;
     }
 
-    /// Preferred as synchronous standby when higher.
+    /// Returns the priority for selection as a synchronous standby. The highest is preferred.
     public int syncPriority() {
         return noSync() ? 0 : priority("sync_priority");
     }
@@ -42,23 +42,23 @@ public record Tags(Map<String, Object> all) {
         return isTrue("noloadbalance");
     }
 
-    /// A preferred source of base backups.
+    /// Whether the member is a preferred source of base backups.
     public boolean cloneFrom() {
         return isTrue("clonefrom");
     }
 
-    /// Never streams: lives on the archive alone, and has no slot anywhere.
+    /// Whether the member uses only the archive. It does not stream and has no slot on any member.
     public boolean noStream() {
         return isTrue("nostream");
     }
 
-    /// The member to stream from instead of the leader.
+    /// Returns the member to stream from instead of the leader; null if not set.
     public @Nullable MemberName replicateFrom() {
         Object name = all.get("replicatefrom");
         return name == null || name.toString().isBlank() ? null : MemberName.of(name.toString());
     }
 
-    /// These tags with the standby's synchronous duty given back.
+    /// Returns these tags with the member excluded from synchronous replication.
     public Tags withoutSyncDuty() {
         Map<String, Object> changed = new LinkedHashMap<>(all);
         changed.put("nosync", true);
@@ -66,7 +66,7 @@ public record Tags(Map<String, Object> all) {
         return new Tags(changed);
     }
 
-    /// What is published: boolean tags only where they say something.
+    /// Returns the tags to publish, omitting boolean tags that have no effect.
     public Tags published() {
         Map<String, Object> result = new LinkedHashMap<>();
         all.forEach((name, value) -> {

@@ -1,6 +1,6 @@
 package io.tamada.ha.model;
 
-/// A PostgreSQL timeline: starts at 1 and grows by every promotion.
+/// A PostgreSQL timeline. It starts at 1 and increases with every promotion.
 public record Timeline(int value) implements Comparable<Timeline> {
 
     public static final Timeline FIRST = new Timeline(1);

@@ -3,16 +3,18 @@ package io.tamada.ha.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How the cluster's timelines came to be: one entry for every switch, oldest first.
+/// The timeline history of the cluster: one entry per timeline switch, oldest first.
 ///
-/// Source: the `/history` key, which the primary rebuilds from PostgreSQL's own history file.
+/// It is stored in the `/history` key, which the primary rebuilds from PostgreSQL's history file.
 public record TimelineHistory(List<Switch> switches) {
 
+    /// A timeline switch.
+    ///
     /// @param parent the timeline that ended
-    /// @param at where it ended
-    /// @param reason PostgreSQL's text, for instance `no recovery target specified`
-    /// @param time when the switch happened, ISO 8601 as published; null in old entries
-    /// @param newLeader who was promoted; null in old entries
+    /// @param at the position at which it ended
+    /// @param reason PostgreSQL's reason, for example `no recovery target specified`
+    /// @param time the time of the switch in ISO 8601, as published; null in old entries
+    /// @param newLeader the promoted member; null in old entries
     public record Switch(
             Timeline parent,
             Lsn at,
@@ -31,7 +33,7 @@ public record TimelineHistory(List<Switch> switches) {
         switches = List.copyOf(switches);
     }
 
-    /// The timeline the cluster is on by this history: one more than the last that ended.
+    /// Returns the current timeline according to this history: the last ended timeline plus one.
     public Timeline current() {
         return switches.isEmpty() ? Timeline.FIRST : Timeline.of(last().parent().value() + 1);
     }

@@ -3,14 +3,13 @@ package io.tamada.ha.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Timings that go together, chosen by a word: what `ttl`, `loop_wait` and `retry_timeout` are when
-/// they aren't given themselves.
+/// A named set of defaults for `ttl`, `loop_wait` and `retry_timeout`.
 public enum TimingProfile {
-    /// Patroni's.
+    /// Patroni's defaults.
     DEFAULT(30, 10, 10),
-    /// Members and store in one place, with a network that answers within milliseconds.
+    /// For members and a DCS in one data center, with millisecond latency.
     FAST(5, 1, 2),
-    /// Members far apart: an answer may take seconds and doesn't cost the primary its role.
+    /// For distant members. A response can take seconds without demoting the primary.
     WAN(60, 10, 20);
 
     private final int ttl;
@@ -23,7 +22,7 @@ public enum TimingProfile {
         this.retryTimeout = retryTimeout;
     }
 
-    /// The profile of a word in lower or upper case; empty when there is none.
+    /// Returns the profile with this name, case-insensitive; empty if there is none.
     public static Optional<TimingProfile> named(String word) {
         for (TimingProfile profile : values()) {
             if (profile.word().equals(word.toLowerCase(Locale.ROOT))) {
@@ -33,22 +32,22 @@ public enum TimingProfile {
         return Optional.empty();
     }
 
-    /// As it is written in a configuration.
+    /// Returns the name used in the configuration.
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// In seconds.
+    /// Returns `ttl` in seconds.
     public int ttl() {
         return ttl;
     }
 
-    /// In seconds.
+    /// Returns `loop_wait` in seconds.
     public int loopWait() {
         return loopWait;
     }
 
-    /// In seconds.
+    /// Returns `retry_timeout` in seconds.
     public int retryTimeout() {
         return retryTimeout;
     }

@@ -1,17 +1,17 @@
 package io.tamada.ha.model;
 
-/// Where a standby gets its WAL from.
+/// The source from which a standby receives WAL.
 public sealed interface Upstream {
 
-    /// Nowhere: waits for a leader to appear, or lives on the archive.
+    /// No upstream. The standby waits for a leader or uses only the archive.
     record None() implements Upstream {}
 
     /// A member of this cluster.
     ///
-    /// @param connUrl as the member publishes it
+    /// @param connUrl the URL that the member publishes
     record Member(MemberName name, String connUrl) implements Upstream {}
 
-    /// The cluster that this standby cluster follows.
+    /// The source cluster of this standby cluster.
     record Remote(StandbyCluster source) implements Upstream {}
 
     static Upstream none() {

@@ -10,14 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reading of loosely typed settings, as YAML, JSON and the environment give them.
+/// Parses loosely typed values from YAML, JSON and environment variables.
 public final class Values {
 
-    /// Whoever asks for a health check writes numbers, too. A longer text is none.
+    /// The maximum length of a number. Health check requests supply numbers too, so the input is
+    /// untrusted.
     private static final int LENGTH_MAX = 100;
 
-    /// The exponent is bounded, since to write out what `1e400000000` stands for takes more memory
-    /// than there is.
+    /// The exponent is limited because expanding a value such as `1e400000000` would exhaust
+    /// memory.
     private static final Pattern NUMBER =
             Pattern.compile(
                     "\\s*([-+]?(?:0[xX][0-9a-fA-F]+|\\d+(?:\\.\\d*)?(?:[eE][-+]?\\d{1,3})?|\\.\\d+))\\s*([a-zA-Z]*)\\s*");
@@ -44,7 +45,8 @@ public final class Values {
 
     private Values() {}
 
-    /// `on`, `true`, `yes`, `1` and their opposites, in any case; empty for everything else.
+    /// Parses `on`, `true`, `yes`, `1` and their opposites, case-insensitive; empty for any other
+    /// value.
     public static Optional<Boolean> bool(@Nullable Object value) {
         if (value instanceof Boolean b) {
             return Optional.of(b);
@@ -56,26 +58,25 @@ public final class Values {
         };
     }
 
-    /// A whole number, decimal, hexadecimal (`0x`) or octal (leading zero); a fraction is rounded
+    /// Parses a decimal, hexadecimal (`0x`) or octal (leading zero) integer. A fraction is rounded
     /// half to even.
     public static OptionalLong integer(@Nullable Object value) {
         return scaled(value, Map.of(), 1);
     }
 
-    /// A size in bytes: a bare number is bytes.
+    /// Parses a size into bytes. The default unit is bytes.
     public static OptionalLong bytes(@Nullable Object value) {
         return scaled(value, BYTES, 1);
     }
 
-    /// A time in seconds: a bare number is seconds.
+    /// Parses a duration into seconds. The default unit is seconds.
     public static OptionalLong seconds(@Nullable Object value) {
         return scaled(value, MICROS, 1_000_000);
     }
 
-    /// A number with an optional unit, expressed in multiples of `base`.
+    /// Parses a number with an optional unit into multiples of `base`.
     ///
-    /// @param units unit name to its worth; `base` is given in the same measure and is what a bare
-    ///   number counts
+    /// @param units the factor of each unit; `base` uses the same scale and is the default unit
     public static OptionalLong scaled(@Nullable Object value, Map<String, Long> units, long base) {
         if (value == null || value instanceof Boolean) {
             return OptionalLong.empty();

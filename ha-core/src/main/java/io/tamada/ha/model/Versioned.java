@@ -1,4 +1,4 @@
 package io.tamada.ha.model;
 
-/// A value together with the revision under which the store holds it.
+/// A value with its revision in the DCS.
 public record Versioned<T>(T value, Revision revision) {}

@@ -2,7 +2,7 @@ package io.tamada.ha.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// A streaming connection as the sending server sees it (`pg_stat_replication`).
+/// A replication connection, as shown in `pg_stat_replication` on the sending server.
 public record WalSender(
         String applicationName,
         String user,

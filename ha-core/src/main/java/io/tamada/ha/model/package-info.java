@@ -1,4 +1,4 @@
-/// Values of the domain: immutable, without behaviour that touches the world.
+/// Immutable domain values without side effects.
 @NullMarked
 package io.tamada.ha.model;
 

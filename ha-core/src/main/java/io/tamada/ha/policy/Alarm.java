@@ -11,30 +11,31 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
 import org.jspecify.annotations.Nullable;
 
-/// What no member can mend by itself, in a sentence that says what a person has to do.
+/// Builds alarms: messages about problems that need an operator. Each states the problem and the
+/// action to take.
 public final class Alarm {
 
-    /// How the alarm of a member begins whose data should have been copied anew, and was not.
+    /// The prefix of the alarm for a failed reinitialization. Clients match this text.
     public static final String NOT_COPIED = "the data could not be copied anew";
 
     private Alarm() {}
 
-    /// A copy that was to replace the data has failed, and the member has what it had.
+    /// Returns the alarm for a failed reinitialization that left the old data in place.
     public static String ofFailedCopy(Observation seen, String problem) {
-        return NOT_COPIED + " (" + problem + "); when that is mended: " + reinit(seen);
+        return NOT_COPIED + " (" + problem + "); fix the cause, then run: " + reinit(seen);
     }
 
-    /// No copy could be made where there is no data yet.
+    /// Returns the alarm for a failed copy into an empty data directory.
     public static String ofMissingCopy(String problem) {
-        return "there is no data, since it could not be copied ("
+        return "there is no data, because creating the replica failed ("
                 + problem
-                + "); it is tried again";
+                + "); fix the cause, and the agent will retry automatically";
     }
 
-    /// The alarm of a member, as long as its cause lasts.
+    /// Returns the alarm of a member for as long as its cause persists.
     ///
-    /// @param memory what the last turn left
-    /// @return null when all is well, or will be without help
+    /// @param memory the state left by the last HA cycle
+    /// @return null if there is no problem, or the agent will resolve it
     public static @Nullable String of(Observation seen, Memory memory) {
         String storage = ofStorage(seen);
         if (storage != null) {
@@ -44,7 +45,7 @@ public final class Alarm {
                 && !(seen.task() instanceof TaskView.Running)) {
             return "pg_rewind was interrupted and left the data inconsistent; "
                     + (mayCloneAfterFailure(seen)
-                            ? "it is replaced when a leader runs"
+                            ? "make sure that a leader is running, and the agent will replace the data automatically"
                             : "replace it with: " + reinit(seen));
         }
         String diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
@@ -56,24 +57,26 @@ public final class Alarm {
             server = LostSlots.alarm(seen);
         }
         if (server == null) {
-            server = Namesakes.alarm(seen, memory.senders());
+            server = ApplicationNameConflicts.alarm(seen, memory.senders());
         }
         return server != null ? server : ofMissingWal(seen, memory.clonedForWalNanos());
     }
 
-    /// What keeps PostgreSQL from running, in its own words; null when it runs, or was not to.
+    /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
     private static @Nullable String ofServer(LocalPostgres postgres) {
         if (postgres instanceof LocalPostgres.NoData(String problem)) {
             return problem;
         }
         return postgres instanceof LocalPostgres.Stopped stopped && stopped.lastFailure() != null
-                ? "PostgreSQL does not start: " + stopped.lastFailure()
+                ? "PostgreSQL does not start: "
+                        + stopped.lastFailure()
+                        + "; check the PostgreSQL log and fix the cause, and the agent will retry automatically"
                 : null;
     }
 
-    /// What a standby lacks and nobody brings; null while nothing is missing.
+    /// Returns the alarm for missing WAL; null if none is missing.
     ///
-    /// @param clonedNanos when its data was last copied anew for that; null for never
+    /// @param clonedNanos when the member was last reinitialized for this reason; null for never
     static @Nullable String ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
         MissingWal missing = seen.missingWal();
         if (missing == null) {
@@ -81,19 +84,20 @@ public final class Alarm {
         }
         String remedy =
                 seen.lease() != null
-                        ? "make another member of this standby cluster anew, and let it lead"
+                        ? "reinitialize another member of this standby cluster and switch over to it"
                         : MissingWalRules.mayClone(seen, clonedNanos)
-                                ? "its data will be copied anew when that is safe"
-                                : "make this member anew: " + reinit(seen);
+                                ? "wait for the agent to reinitialize this member automatically, or run: "
+                                        + reinit(seen)
+                                : "reinitialize this member with: " + reinit(seen);
         return missing.problem() + "; " + remedy;
     }
 
-    /// A comparison found that the data went another way than the last leader's, and the numbers of
-    /// the timelines don't show it: as a leader this member would undo what that one acknowledged.
-    /// Hence only an operator may let it lead.
+    /// Detects data that has diverged from the last leader although the timeline numbers do not
+    /// show it. Promoting this member would lose commits that the leader acknowledged, so only an
+    /// operator may do so.
     ///
-    /// @param memory what the last turn left
-    /// @return null when nothing of that kind is known
+    /// @param memory the state left by the last HA cycle
+    /// @return null if no such divergence is known
     public static @Nullable String ofOtherBranch(Observation seen, Memory memory) {
         return ofOtherBranch(seen, memory.rewind(), memory.lastHealthy());
     }
@@ -108,9 +112,9 @@ public final class Alarm {
         }
         MemberStatus me = last.member(seen.me().name());
         MemberStatus leader = last.leaderMember();
-        // One that streamed from the leader since has its data, whatever was found before. One that
-        // can't be rewound was never pointed at the leader, and may stream from another diverged
-        // member.
+        // A member that has streamed from the leader since then has its data, whatever was found
+        // earlier. A member that cannot be rewound was never pointed at the leader, and may be
+        // streaming from another diverged member.
         boolean followed =
                 me != null && "streaming".equals(me.replicationState()) && !state.isForGood();
         if (followed || leader == null || seen.me().name().equals(leader.name())) {
@@ -120,10 +124,10 @@ public final class Alarm {
         Timeline theirs = leader.timeline();
         return ours == null || theirs == null || ours.isBefore(theirs)
                 ? null
-                : "my data has diverged from that of " + leader.name() + ", which led last";
+                : "the local data has diverged from " + leader.name() + ", the last leader";
     }
 
-    /// What is wrong with the disks; null while they will do.
+    /// Returns the storage problem; null if the storage is usable.
     public static @Nullable String ofStorage(Observation seen) {
         StorageFault fault = seen.storage();
         return fault != null && fault.isCertain(seen.settings().timings().ttl())
@@ -134,8 +138,7 @@ public final class Alarm {
     static @Nullable String of(Observation seen, RewindState state) {
         return switch (state) {
             case RewindState.Needed _ when isOnLaterTimeline(seen) ->
-                    "the data is on a later timeline than the leader's and is kept; if the DCS was restored from a backup, this"
-                            + " member has the latest commits; otherwise replace it with: "
+                    "the data is on a later timeline than the leader and was kept; if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
                             + reinit(seen);
             case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
                     mayCloneUnrewindable(seen)
@@ -143,18 +146,18 @@ public final class Alarm {
                             : MemberStatus.DIVERGED
                                     + " from the leader's ("
                                     + reason
-                                    + "), and pg_rewind can't tell the two apart; "
-                                    + makeAnew(seen);
+                                    + "), and pg_rewind cannot detect the divergence; "
+                                    + reinitAdvice(seen);
             case RewindState.Needed(String reason, _) ->
                     canRewind(seen) || mayCloneDiverged(seen)
                             ? null
                             : MemberStatus.DIVERGED
                                     + " from the leader's ("
                                     + reason
-                                    + "), and can't be rewound: "
+                                    + "), and cannot be rewound: "
                                     + obstacle(seen.me())
                                     + "; "
-                                    + makeAnew(seen);
+                                    + reinitAdvice(seen);
             case RewindState.Failed(String problem) ->
                     mayCloneAfterFailure(seen)
                             ? null
@@ -162,7 +165,7 @@ public final class Alarm {
                                     + " from the leader's, and pg_rewind failed ("
                                     + problem
                                     + "); "
-                                    + makeAnew(seen);
+                                    + reinitAdvice(seen);
             case RewindState.Unsuspected _,
                     RewindState.Check _,
                     RewindState.NotNeeded _,
@@ -171,7 +174,8 @@ public final class Alarm {
         };
     }
 
-    /// No failover leads back to an earlier timeline, so the leader may be the one that is wrong.
+    /// A failover never returns to an earlier timeline, so the leader may be the member that is
+    /// wrong.
     static boolean isOnLaterTimeline(Observation seen) {
         MemberStatus leader =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
@@ -184,12 +188,12 @@ public final class Alarm {
 
     private static String obstacle(MemberSettings me) {
         return me.useRewind()
-                ? "neither wal_log_hints nor data checksums are on"
+                ? "neither wal_log_hints nor data checksums are enabled"
                 : "postgresql.use_pg_rewind is off";
     }
 
-    private static String makeAnew(Observation seen) {
-        return "save what is needed of it, then make this member anew: " + reinit(seen);
+    private static String reinitAdvice(Observation seen) {
+        return "save any data you need, then reinitialize this member with: " + reinit(seen);
     }
 
     private static String reinit(Observation seen) {
@@ -209,7 +213,7 @@ public final class Alarm {
         return control != null && control.rewindable();
     }
 
-    // ---- where the user's options let the data be replaced without asking
+    // ---- options that allow replacing the data automatically
 
     static boolean mayCloneDiverged(Observation seen) {
         return seen.me().removeDataOnDivergedTimelines() && !seen.settings().isStandbyCluster();

@@ -21,13 +21,13 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Who initialises the cluster, who clones from whom.
+/// Rules for bootstrapping a cluster and for creating replicas.
 final class BootstrapRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    /// The data directory is empty, or can't be read.
-    Decision decide(Deliberation d, Situation.NoData s) {
+    /// The data directory is empty or unreadable.
+    Decision decide(DecisionContext d, Situation.NoData s) {
         ClusterView view = s.view();
         if (d.seen.lease() != null && d.notYet(Rule.RELEASE_WITHOUT_DATA)) {
             return d.release(Rule.RELEASE_WITHOUT_DATA, null);
@@ -52,7 +52,7 @@ final class BootstrapRules {
         return cloneOrWait(d, view);
     }
 
-    private static Decision create(Deliberation d) {
+    private static Decision create(DecisionContext d) {
         d.memory.bootstrap = Memory.Bootstrap.CREATING;
         StandbyCluster source = d.seen.settings().standbyCluster();
         return source == null
@@ -62,7 +62,7 @@ final class BootstrapRules {
                         new PostgresTask.Clone(new Upstream.Remote(source), false));
     }
 
-    private static Decision cloneOrWait(Deliberation d, ClusterView view) {
+    private static Decision cloneOrWait(DecisionContext d, ClusterView view) {
         if (d.seen.task() instanceof TaskView.Ended(_, TaskResult.Failed(String problem, _))) {
             return d.hold(Rule.CLONE_FAILED, problem);
         }
@@ -82,9 +82,9 @@ final class BootstrapRules {
         return claim != null ? claim : d.holdFor(SOON, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
-    /// The claim of a member that went away while it made the cluster has no end of its own. When
-    /// nobody was at it for a ttl, the race is opened again.
-    private static @Nullable Decision abandonedClaim(Deliberation d, ClusterView view) {
+    /// The initialize key does not expire if its owner fails during bootstrap. It is deleted after
+    /// no member has worked on the bootstrap for one ttl.
+    private static @Nullable Decision abandonedClaim(DecisionContext d, ClusterView view) {
         boolean idle =
                 view.isLeaderless()
                         && view.members().values().stream()
@@ -99,7 +99,7 @@ final class BootstrapRules {
             d.memory.idleClaim = new IdleClaim(claim, d.seen.now());
             return null;
         }
-        return d.longAgo(known.sinceNanos(), d.ttl()) && d.notYet(Rule.BOOTSTRAP_ABANDONED)
+        return d.hasElapsed(known.sinceNanos(), d.ttl()) && d.notYet(Rule.BOOTSTRAP_ABANDONED)
                 ? d.coordinate(
                         Rule.BOOTSTRAP_ABANDONED,
                         new CoordinationStep.Delete(DcsKey.INITIALIZE, Precondition.at(claim)))
@@ -116,8 +116,8 @@ final class BootstrapRules {
                 : "the remote source";
     }
 
-    /// We won the bootstrap race, and go through its phases.
-    Decision proceed(Deliberation d, Situation.Bootstrapping s) {
+    /// Runs the phases of the bootstrap after this member has acquired the initialize key.
+    Decision proceed(DecisionContext d, Situation.Bootstrapping s) {
         return switch (d.memory.bootstrap) {
             case NONE, CREATING -> interrupted(d);
             case STARTED -> started(d, s.view());
@@ -126,13 +126,13 @@ final class BootstrapRules {
         };
     }
 
-    /// The task that makes the cluster is neither running nor did it end in a way that was noticed.
-    private static Decision interrupted(Deliberation d) {
+    /// The bootstrap task is not running, and no result was recorded for it.
+    private static Decision interrupted(DecisionContext d) {
         d.memory.bootstrap = Memory.Bootstrap.FAILED;
         return failed(d);
     }
 
-    private static Decision started(Deliberation d, ClusterView view) {
+    private static Decision started(DecisionContext d, ClusterView view) {
         StandbyCluster source = d.seen.settings().standbyCluster();
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ ->
@@ -150,13 +150,12 @@ final class BootstrapRules {
             }
             case LocalPostgres.Standby standby when standby.replayPaused() -> {
                 d.because(
-                        "it pauses at its target: set the recovery_target_action promote, or call"
-                                + " pg_wal_replay_resume()");
+                        "recovery is paused at its target: set recovery_target_action to promote, or call pg_wal_replay_resume()");
                 yield d.holdFor(SOON, Rule.WAIT_FOR_RECOVERY_END);
             }
             case LocalPostgres.Starting _, LocalPostgres.Standby _ ->
                     d.holdFor(SOON, Rule.WAIT_FOR_RECOVERY_END);
-            // A wrong password, or a pg_hba that lets the agent not in: that doesn't pass.
+            // A wrong password, or a pg_hba.conf that rejects the agent, is a permanent failure.
             case LocalPostgres.Unresponsive u ->
                     u.elapsed().compareTo(d.startTimeout()) < 0
                             ? d.holdFor(SOON, Rule.UNRESPONSIVE, u.problem())
@@ -166,10 +165,11 @@ final class BootstrapRules {
         };
     }
 
-    /// Everything is made. The store is told: identity first, then configuration, then who leads.
-    private static Decision finished(Deliberation d, ClusterView view) {
+    /// Publishes the new cluster in the DCS: first the system identifier, then the configuration,
+    /// then the leader key.
+    private static Decision finished(DecisionContext d, ClusterView view) {
         LocalPostgres.Server server = d.seen.postgres().running();
-        if (server == null || isSomebodyElses(d)) {
+        if (server == null || belongsToAnother(d)) {
             return interrupted(d);
         }
         if (d.outcome(Rule.BOOTSTRAP_GUARD) instanceof Outcome.OfGuard(boolean ok) && !ok) {
@@ -206,9 +206,9 @@ final class BootstrapRules {
         return d.holdFor(SOON, Rule.BOOTSTRAP_TELL_AGAIN);
     }
 
-    /// Two members may make a cluster at the same time, when the first was taken for gone. Who is
-    /// ready first names the cluster.
-    private static Precondition unlessFinishedElsewhere(Deliberation d) {
+    /// Two members can bootstrap at the same time if the first was presumed dead. The first to
+    /// finish sets the system identifier.
+    private static Precondition unlessFinishedElsewhere(DecisionContext d) {
         if (!(d.seen.store() instanceof StoreAnswer.Seen(ClusterView view))) {
             return Precondition.whatever();
         }
@@ -219,9 +219,9 @@ final class BootstrapRules {
         };
     }
 
-    /// While we were at it the cluster came to be in another way: an operator emptied the key, or a
-    /// member with data claimed it.
-    private static boolean isSomebodyElses(Deliberation d) {
+    /// Whether another cluster appeared during the bootstrap, because an operator cleared the key
+    /// or a member with data claimed it.
+    private static boolean belongsToAnother(DecisionContext d) {
         if (!(d.seen.store() instanceof StoreAnswer.Seen(ClusterView view))) {
             return false;
         }
@@ -232,11 +232,11 @@ final class BootstrapRules {
         return anotherLeads || (mine != null && theirs != null && !mine.equals(theirs));
     }
 
-    private static Decision failed(Deliberation d) {
+    private static Decision failed(DecisionContext d) {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.DiscardBootstrap _, _)) {
             return d.said(new Decision.Exit(Rule.BOOTSTRAP_FAILED, 1));
         }
-        if (d.notYet(Rule.BOOTSTRAP_CANCEL) && !isSomebodyElses(d)) {
+        if (d.notYet(Rule.BOOTSTRAP_CANCEL) && !belongsToAnother(d)) {
             return d.coordinate(
                     Rule.BOOTSTRAP_CANCEL,
                     new CoordinationStep.Delete(DcsKey.INITIALIZE, Precondition.whatever()));

@@ -19,18 +19,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Who is eligible, who is ahead, and why not. Arithmetic over answers that were already given.
+/// Evaluates the eligibility of failover candidates from responses that were already received.
 final class Candidates {
 
-    /// What a peer means that says `watchdog_failed`.
+    /// The meaning of `watchdog_failed` in a peer's response.
     static final String CANNOT_LEAD =
-            "can't lead: it has no usable watchdog or storage, or its data has diverged";
+            "cannot be promoted: it has no usable watchdog or storage, or its data has diverged";
 
     private Candidates() {}
 
-    /// Everybody with a REST address but me: members now, members when there last was a leader,
-    /// failsafe members.
-    static Map<MemberName, Peer> everybody(Deliberation d, ClusterView view) {
+    /// Returns all other members that have a REST API URL: current members, members at the time of
+    /// the last leader, and failsafe members.
+    static Map<MemberName, Peer> allKnownPeers(DecisionContext d, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         view.failsafe()
                 .value()
@@ -45,8 +45,8 @@ final class Candidates {
         return peers;
     }
 
-    /// The current members with a REST address but me.
-    static Map<MemberName, Peer> members(Deliberation d, ClusterView view) {
+    /// Returns the other current members that have a REST API URL.
+    static Map<MemberName, Peer> members(DecisionContext d, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         addAll(peers, view.members().values());
         peers.remove(d.me());
@@ -62,39 +62,38 @@ final class Candidates {
         }
     }
 
-    /// True while synchronous replication is both wanted and recorded in the store.
-    static boolean syncActive(Deliberation d, ClusterView view) {
+    /// Whether synchronous replication is both configured and recorded in the DCS.
+    static boolean syncActive(DecisionContext d, ClusterView view) {
         return d.seen.settings().replication().isSynchronous() && view.sync().value().isActive();
     }
 
-    /// Also where the mode has just been another: what was acknowledged by a quorum takes one to be
-    /// found again, until the leader has rewritten the key.
-    static boolean quorumActive(Deliberation d, ClusterView view) {
+    /// Also true just after quorum mode is turned off. Until the leader rewrites the key, a quorum
+    /// is needed to find commits that a quorum acknowledged.
+    static boolean quorumActive(DecisionContext d, ClusterView view) {
         return syncActive(d, view)
                 && (d.seen.settings().replication().isQuorum() || view.sync().value().quorum() > 0);
     }
 
-    /// Where a primary may go on by the consent of those in the list, nobody else takes over.
-    static boolean isOutOfFailsafe(Deliberation d, ClusterView view, MemberName name) {
+    /// In failsafe mode, only the members whose consent the primary needs may be promoted.
+    static boolean isOutOfFailsafe(DecisionContext d, ClusterView view, MemberName name) {
         FailsafeList list = view.failsafe().value();
         return d.seen.settings().failsafe() != FailsafeMode.OFF
                 && !list.isEmpty()
                 && !list.includes(name);
     }
 
-    static String silence(@Nullable PeerAnswer answer) {
-        return answer instanceof Silent(String reason) ? reason : "not asked";
+    static String unreachableReason(@Nullable PeerAnswer answer) {
+        return answer instanceof Silent(String reason) ? reason : "not queried";
     }
 
-    /// The lag limit and the timeline, which hold before any peer is asked.
+    /// Checks the lag limit and the timeline, which need no response from a peer.
     static @Nullable String unfit(
-            Deliberation d, ClusterView view, Lsn mine, int timeline, boolean checkLag) {
+            DecisionContext d, ClusterView view, Lsn mine, int timeline, boolean checkLag) {
         long lag = view.status().optime().minus(mine);
         if (checkLag && lag > d.seen.settings().maximumLagOnFailover()) {
-            return "my WAL position is "
+            return "the local WAL position is "
                     + lag
-                    + " bytes behind the last known of the leader, more than"
-                    + " maximum_lag_on_failover";
+                    + " bytes behind the last known position of the leader, which exceeds maximum_lag_on_failover";
         }
         if (d.standbyCluster()) {
             return null;
@@ -104,14 +103,17 @@ final class Candidates {
             return branch;
         }
         if (isOnOldTimeline(d, view.timeline(), timeline)) {
-            return "my timeline " + timeline + " is behind the cluster's " + view.timeline();
+            return "the local timeline "
+                    + timeline
+                    + " is behind the cluster timeline "
+                    + view.timeline();
         }
         return hasDiverged(view.history(), timeline, mine)
-                ? "my timeline "
+                ? "the local timeline "
                         + timeline
-                        + " went on to "
+                        + " continues to "
                         + mine
-                        + ", where the cluster's history does not"
+                        + ", which is not part of the cluster history"
                 : null;
     }
 
@@ -120,7 +122,7 @@ final class Candidates {
                 && hasDiverged(view.history(), a.timeline().value(), a.position());
     }
 
-    /// WAL of a timeline that ended before that position is on no branch that the cluster took.
+    /// Whether the position lies beyond the point at which the cluster left that timeline.
     static boolean hasDiverged(@Nullable TimelineHistory history, int timeline, Lsn position) {
         if (history == null || timeline == 0) {
             return false;
@@ -133,12 +135,12 @@ final class Candidates {
         return false;
     }
 
-    /// Those of the peers who may take over from me, best first, with the reason noted for those
-    /// who may not.
+    /// Returns the peers that can replace this leader, best first, and records why the others
+    /// cannot.
     ///
-    /// @param atLeast the position that they must have; null to apply the lag limit against `mine`
+    /// @param atLeast the required position; null to apply the lag limit relative to `mine`
     static List<MemberName> successors(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             Collection<Peer> peers,
             Lsn mine,
@@ -146,7 +148,10 @@ final class Candidates {
         Map<MemberName, Answered> good = new TreeMap<>();
         for (Peer peer : peers) {
             if (!(d.answerOf(peer.name()) instanceof Answered a)) {
-                d.because(peer.name() + " does not answer: " + silence(d.answerOf(peer.name())));
+                d.because(
+                        peer.name()
+                                + " is unreachable: "
+                                + unreachableReason(d.answerOf(peer.name())));
                 continue;
             }
             String reason = unfitSuccessor(d, view, a, mine, atLeast);
@@ -167,7 +172,7 @@ final class Candidates {
     }
 
     private static @Nullable String unfitSuccessor(
-            Deliberation d, ClusterView view, Answered a, Lsn mine, @Nullable Lsn atLeast) {
+            DecisionContext d, ClusterView view, Answered a, Lsn mine, @Nullable Lsn atLeast) {
         if (a.tags().noFailover()) {
             return "is not allowed to promote";
         }
@@ -177,7 +182,7 @@ final class Candidates {
         if (atLeast != null ? a.position().isBefore(atLeast) : isTooFar(d, a.position(), mine)) {
             return "is behind at " + a.position();
         }
-        // The history in the store is that of a primary: in a standby cluster it tells of the past.
+        // Only a primary maintains the history in the DCS, so it is outdated in a standby cluster.
         int newest = d.standbyCluster() ? 0 : Math.max(view.timeline(), ownTimeline(d));
         if (isOnOldTimeline(d, newest, a.timeline() == null ? 0 : a.timeline().value())) {
             return "is on timeline " + a.timeline() + " while the cluster is on " + newest;
@@ -185,22 +190,21 @@ final class Candidates {
         return null;
     }
 
-    /// Of this primary, which may not have published it yet; 0 when it isn't known.
-    private static int ownTimeline(Deliberation d) {
+    /// Returns the timeline of this primary, which may not be published yet; 0 if unknown.
+    private static int ownTimeline(DecisionContext d) {
         return d.seen.postgres() instanceof LocalPostgres.Primary p && p.server().timeline() != null
                 ? p.server().timeline().value()
                 : 0;
     }
 
-    /// A server that is promoted from an old timeline may number its new one like one that the
-    /// cluster has used already, and from then on a comparison by number would miss a divergence.
-    /// Hence only an operator may do that. `check_timeline` also keeps out servers whose timeline
-    /// is not known.
-    private static boolean isOnOldTimeline(Deliberation d, int newest, int timeline) {
+    /// A server promoted from an old timeline may reuse a timeline number, after which a comparison
+    /// by number would miss the divergence. Only an operator may therefore promote it.
+    /// `check_timeline` also excludes servers whose timeline is unknown.
+    private static boolean isOnOldTimeline(DecisionContext d, int newest, int timeline) {
         return timeline < newest && (timeline > 0 || d.seen.settings().checkTimeline());
     }
 
-    static boolean isTooFar(Deliberation d, Lsn theirs, Lsn mine) {
+    static boolean isTooFar(DecisionContext d, Lsn theirs, Lsn mine) {
         return mine.minus(theirs) > d.seen.settings().maximumLagOnFailover();
     }
 }

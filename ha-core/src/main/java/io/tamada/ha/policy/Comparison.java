@@ -10,11 +10,11 @@ import io.tamada.ha.model.SyncState;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// Am I good enough to lead, by what the peers answered? Every one of them is named, with what
-/// keeps it from leading or lets it go first, so that the journal tells of all candidates.
+/// Determines from the peers' responses whether this member is the best candidate. Records a
+/// finding for every peer, so that the journal covers all candidates.
 final class Comparison {
 
-    private final Deliberation d;
+    private final DecisionContext d;
     private final ClusterView view;
     private final Lsn mine;
     private final int timeline;
@@ -23,11 +23,12 @@ final class Comparison {
     private final boolean quorum;
     private final SyncState state;
 
-    /// @param mine my WAL position
-    /// @param timeline my timeline; 0 when unknown
-    /// @param formerLeader whose equal position doesn't outrank mine; null for nobody
+    /// @param mine the local WAL position
+    /// @param timeline the local timeline; 0 if unknown
+    /// @param formerLeader the previous leader, whose priority is ignored at an equal position;
+    ///   null if unknown
     Comparison(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             Lsn mine,
             int timeline,
@@ -42,28 +43,28 @@ final class Comparison {
         this.state = view.sync().value();
     }
 
-    /// The result of comparing myself with the others.
+    /// The result of the comparison.
     sealed interface Verdict {
         record Best() implements Verdict {}
 
         record NotBest(String reason) implements Verdict {}
     }
 
-    /// What a peer means for me.
+    /// How a peer affects this member's candidacy.
     private enum Standing {
-        /// It has to lead, or may.
+        /// The peer takes precedence.
         GOES_FIRST,
-        /// It is ahead, but can't be waited for.
+        /// The peer is ahead, but this member must not wait for it.
         AHEAD,
-        /// It confirms that it has nothing that I lack.
+        /// The peer has no WAL that this member lacks.
         CONFIRMS,
-        /// It says nothing for or against me.
+        /// The peer does not affect the result.
         OUT
     }
 
     private record Finding(Standing standing, String sentence) {}
 
-    /// @param peers whom to compare with
+    /// @param peers the members to compare with
     Verdict with(Collection<Peer> peers) {
         int votes = !quorum || state.includes(d.me()) ? 0 : -1;
         boolean someoneAhead = false;
@@ -86,11 +87,15 @@ final class Comparison {
             return new Verdict.Best();
         }
         return new Verdict.NotBest(
-                "only " + Math.max(votes, 0) + " of " + state.quorum() + " needed voters confirm");
+                "only "
+                        + Math.max(votes, 0)
+                        + " of "
+                        + state.quorum()
+                        + " required voters confirm");
     }
 
-    /// The key still names me as its leader, but somebody else has led, and may have acknowledged
-    /// commits, before it was rewritten.
+    /// Whether another member was the leader before it could rewrite `/sync`, which still names
+    /// this member. That leader may have acknowledged commits.
     private boolean anotherLedLast() {
         ClusterView before = d.memory.lastHealthy;
         return before != null && !before.leader().isHeldBy(d.me());
@@ -100,12 +105,12 @@ final class Comparison {
         if (!(d.answerOf(peer) instanceof Answered a)) {
             return new Finding(
                     Standing.OUT,
-                    peer + " does not answer: " + Candidates.silence(d.answerOf(peer)));
+                    peer + " is unreachable: " + Candidates.unreachableReason(d.answerOf(peer)));
         }
         if (!a.inRecovery()) {
             return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
         }
-        // One that the keys exclude may know that they are outdated.
+        // A member that the keys exclude may still prove that they are outdated.
         if ((sync || !a.tags().noFailover())
                 && a.timeline() != null
                 && timeline > 0
@@ -116,9 +121,9 @@ final class Comparison {
             return new Finding(
                     Standing.OUT,
                     peer
-                            + " has WAL of timeline "
+                            + " has WAL on timeline "
                             + a.timeline()
-                            + " that the cluster's history has not");
+                            + " that is not part of the cluster history");
         }
         if (a.watchdogFailed()) {
             return new Finding(Standing.OUT, peer + " " + Candidates.CANNOT_LEAD);
@@ -129,14 +134,15 @@ final class Comparison {
         return a.position().isAfter(mine) ? ahead(peer, a) : notAhead(peer, a);
     }
 
-    /// Who waited for one that stays out of the race itself would do so for ever.
+    /// Waiting for a member that does not take part in the race would block forever.
     private Finding onNewerTimeline(MemberName peer, Answered a) {
-        String theirs = peer + " is on timeline " + a.timeline() + ", mine is " + timeline;
+        String theirs =
+                peer + " is on timeline " + a.timeline() + ", the local timeline is " + timeline;
         if (a.watchdogFailed()) {
             return new Finding(Standing.AHEAD, theirs + "; but it " + Candidates.CANNOT_LEAD);
         }
         return Candidates.isTooFar(d, a.position(), view.status().optime())
-                ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to lead")
+                ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to be promoted")
                 : new Finding(Standing.GOES_FIRST, theirs);
     }
 
@@ -149,12 +155,13 @@ final class Comparison {
         boolean mayLead = mayLead(peer, a);
         if (!mayLead && !(quorum && voter)) {
             return new Finding(
-                    Standing.OUT, peer + " is ahead at " + a.position() + " but may not lead");
+                    Standing.OUT,
+                    peer + " is ahead at " + a.position() + " but may not be promoted");
         }
         if (a.timeline() != null && a.timeline().value() < timeline) {
-            // Mine begins before its position, so it has WAL that was left behind; and it waits for
-            // me: who waited for it as well would do so for ever. The store may not know yet that
-            // there is a new timeline.
+            // The local timeline starts before the peer's position, so the peer has WAL on an
+            // abandoned branch. It waits for this member, so waiting for it would deadlock. The DCS
+            // may not show the new timeline yet.
             return new Finding(
                     Standing.AHEAD,
                     peer
@@ -162,21 +169,24 @@ final class Comparison {
                             + a.position()
                             + ", but on timeline "
                             + a.timeline()
-                            + ", beyond where the cluster left it");
+                            + ", past the point where the cluster left that timeline");
         }
         if (sync && !state.includes(peer)) {
             return new Finding(
                     Standing.OUT,
-                    peer + " is ahead at " + a.position() + " but is not synchronous");
+                    peer + " is ahead at " + a.position() + " but is not a synchronous standby");
         }
         if (sync && state.isLeader(peer)) {
             return new Finding(
-                    Standing.AHEAD, peer + " led before and is ahead at " + a.position());
+                    Standing.AHEAD, peer + " is the former leader and is ahead at " + a.position());
         }
         if (quorum && !mayLead) {
             return new Finding(
                     Standing.AHEAD,
-                    peer + " is ahead at " + a.position() + ", may not lead, and gives no vote");
+                    peer
+                            + " is ahead at "
+                            + a.position()
+                            + ", may not be promoted, and does not vote");
         }
         return new Finding(
                 Standing.GOES_FIRST,
@@ -184,7 +194,7 @@ final class Comparison {
                         + peer
                         + " is ahead of my wal position: "
                         + a.position()
-                        + " against "
+                        + " versus "
                         + mine);
     }
 
@@ -192,7 +202,7 @@ final class Comparison {
         if (a.replaying()) {
             return new Finding(
                     Standing.OUT,
-                    peer + " still replays its own WAL: it may have more than " + a.position());
+                    peer + " is still replaying its local WAL and may be past " + a.position());
         }
         boolean voter = state.includes(peer);
         boolean equal = a.position().equals(mine);
@@ -202,7 +212,9 @@ final class Comparison {
         boolean appointed = request != null && d.me().equals(request.target());
         if (mayLead(peer, a) && equal && theirs > myPriority && !appointed && !(sync && !voter)) {
             return peer.equals(formerLeader)
-                    ? new Finding(Standing.CONFIRMS, peer + " has a higher priority but led before")
+                    ? new Finding(
+                            Standing.CONFIRMS,
+                            peer + " has a higher priority but is the former leader")
                     : new Finding(
                             Standing.GOES_FIRST,
                             peer
@@ -214,8 +226,10 @@ final class Comparison {
         return new Finding(
                 Standing.CONFIRMS,
                 peer
-                        + (equal ? " is as far: " + mine : " is behind: " + a.position())
-                        + (equal ? "" : ", mine is " + mine)
-                        + (mayLead(peer, a) ? "" : "; it may not lead"));
+                        + (equal
+                                ? " is at the same position: " + mine
+                                : " is behind: " + a.position())
+                        + (equal ? "" : ", the local position is " + mine)
+                        + (mayLead(peer, a) ? "" : "; it may not be promoted"));
     }
 }

@@ -7,32 +7,33 @@ import io.tamada.ha.model.ServerHealth.Cause;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// "The agent can't ask the server" is not "the server is down". Only a server that accepts no new
-/// connections from anybody is restarted or replaced; everything else raises an alarm.
+/// Distinguishes a server that the agent cannot query from a server that is down. Only a server
+/// that accepts no new connections from any client is restarted or replaced. All other cases raise
+/// an alarm.
 public final class ConnectionRules {
 
     private static final Duration HUNG_MIN = Duration.ofSeconds(5);
 
-    /// A slow answer now and then is no fault.
+    /// An occasional slow response is not a fault.
     private static final Duration LASTING = Duration.ofSeconds(10);
 
     private ConnectionRules() {}
 
-    /// Whether no client can connect: such a member must not be promoted.
+    /// Whether no client can connect. Such a member must not be promoted.
     public static boolean refusesClients(Observation seen) {
         ServerHealth.ConnectionFailure failure = seen.health().connections();
         return failure != null && failure.cause() == Cause.NOT_ACCEPTING;
     }
 
-    /// Whether the server may well be serving clients although the agent can't ask it.
+    /// Whether the server may be serving clients although the agent cannot query it.
     static boolean mayBeServing(Observation seen) {
         return seen.postgres() instanceof LocalPostgres.Unresponsive
                 && seen.health().connections() != null
                 && !refusesClients(seen);
     }
 
-    /// Whether other settings may let the agent in again, and an attempt to apply them returns
-    /// soon.
+    /// Whether a configuration change could restore the agent's access, and can be tried without
+    /// blocking for long.
     static boolean mayNeedOtherSettings(Observation seen) {
         ServerHealth.ConnectionFailure failure = lasting(seen);
         return failure != null
@@ -51,7 +52,7 @@ public final class ConnectionRules {
     }
 
     /// @return null unless the server has been hung for too long
-    static @Nullable Decision decide(Deliberation d, ClusterView view) {
+    static @Nullable Decision decide(DecisionContext d, ClusterView view) {
         if (d.paused() || !isHung(d)) {
             return null;
         }
@@ -61,18 +62,18 @@ public final class ConnectionRules {
         return refusesClients(d.seen) && !d.seen.postgres().mayAcceptWrites() ? restart(d) : null;
     }
 
-    /// The rules for a server that is down start it again.
-    static Decision restart(Deliberation d) {
+    /// Stops the server. The recovery rules then start it again.
+    static Decision restart(DecisionContext d) {
         return d.begin(Rule.RESTART_HUNG, LeaderRules.STOP_IMMEDIATELY);
     }
 
-    /// With a `primary_start_timeout` of 0 a crash fails over at once, but one slow answer is no
-    /// crash. A quarter of the timeout is left for noticing the failure.
-    private static boolean isHung(Deliberation d) {
+    /// With a `primary_start_timeout` of 0, a crash causes an immediate failover, but one slow
+    /// response must not. A quarter of the timeout is reserved for detecting the failure.
+    private static boolean isHung(DecisionContext d) {
         Duration start = d.seen.settings().primaryStartTimeout();
         ServerHealth.ConnectionFailure failure = d.seen.health().connections();
         if (failure == null) {
-            // An implementation that does not tell the causes apart.
+            // This implementation of PostgresControl does not report the cause.
             return d.seen.postgres() instanceof LocalPostgres.Unresponsive u
                     && u.elapsed().compareTo(start) >= 0
                     && u.elapsed().compareTo(d.ttl()) >= 0;
@@ -83,7 +84,7 @@ public final class ConnectionRules {
                 && failure.elapsed().compareTo(HUNG_MIN) >= 0;
     }
 
-    /// @return null while connections succeed
+    /// Returns the alarm for failing connections; null while they succeed.
     public static @Nullable String alarm(Observation seen) {
         ServerHealth.ConnectionFailure failure = lasting(seen);
         if (failure == null) {
@@ -92,27 +93,27 @@ public final class ConnectionRules {
         String detail = " (" + failure.detail() + "); ";
         return switch (failure.cause()) {
             case LOGIN_REFUSED ->
-                    "the agent can't log in to PostgreSQL"
+                    "the agent cannot log in to PostgreSQL"
                             + detail
                             + "correct postgresql.authentication.superuser or pg_hba, then reload the agent";
             case NO_FREE_CONNECTION ->
                     "all connection slots of PostgreSQL are in use"
                             + detail
-                            + "end idle sessions, or raise max_connections or superuser_reserved_connections";
+                            + "terminate idle sessions, or increase max_connections or superuser_reserved_connections";
             case OVERLOADED ->
                     "PostgreSQL is too busy to accept connections in time"
                             + detail
-                            + "reduce its load; there is no failover for that";
+                            + "reduce the load; overload does not trigger a failover";
             case MONITORING_FAILS ->
-                    "the agent can't monitor PostgreSQL, which may still serve clients"
+                    "the agent cannot monitor PostgreSQL, which may still be serving clients"
                             + detail
-                            + "check the PostgreSQL log, then use tamadactl restart or failover if clients fail too";
+                            + "check the PostgreSQL log, and run tamadactl restart or tamadactl failover if clients also fail";
             case NOT_ACCEPTING ->
                     "PostgreSQL accepts no new connections"
                             + detail
                             + (seen.settings().paused()
                                     ? "restart it, or resume the cluster"
-                                    : "it is restarted or replaced within primary_start_timeout; to act now: tamadactl failover");
+                                    : "wait up to primary_start_timeout for an automatic restart or failover, or run: tamadactl failover");
         };
     }
 }

@@ -7,19 +7,19 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// One step in the store.
+/// One operation on the DCS.
 public sealed interface CoordinationStep {
 
-    /// Ask for the leader lease.
+    /// Acquire the leader lease.
     record Acquire(LeaseRequest.Mode mode) implements CoordinationStep {}
 
-    /// Give the lease back.
+    /// Release the leader lease.
     ///
-    /// @param lastPosition published as the last position before the key goes; null to leave what
-    ///   is there
+    /// @param lastPosition the position to publish before the key is deleted; null to keep the
+    ///   published one
     record Release(@Nullable Lsn lastPosition) implements CoordinationStep {}
 
-    /// Stop believing in the lease; the store lets it expire.
+    /// Drop the lease locally and let it expire in the DCS.
     record Abandon() implements CoordinationStep {}
 
     record Write(DcsEntry entry, Precondition when) implements CoordinationStep {}

@@ -6,12 +6,12 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import org.jspecify.annotations.Nullable;
 
-/// What this agent has seen for itself, and a DCS that was restored from a backup contradicts.
+/// State that this agent has observed itself, used to detect a DCS restored from a backup.
 ///
-/// @param optime the furthest position that a leader has published
+/// @param optime the highest position that a leader has published
 /// @param sync the `/sync` key at that time
-/// @param timeline the cluster's timeline at that time, by its history
-/// @param ledTimeline the timeline that the local data has written as a primary; null for none
+/// @param timeline the cluster timeline at that time, according to the history
+/// @param ledTimeline the timeline that the local data wrote as a primary; null for none
 public record DcsMemory(Lsn optime, SyncState sync, int timeline, @Nullable Timeline ledTimeline) {
 
     public static final DcsMemory NONE = new DcsMemory(Lsn.ZERO, SyncState.EMPTY, 0, null);

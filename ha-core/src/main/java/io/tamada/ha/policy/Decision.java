@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What to do next: one thing, whose outcome is part of the next observation.
+/// The next action. Its outcome is part of the next observation.
 public sealed interface Decision {
 
     /// The rule that fired.
     Rule rule();
 
-    /// Whether this may be decided by what the store has told lately, without asking it anew: it
-    /// leaves everything as it is, keeps the watchdog armed, passes positions on, or looks after
-    /// slots without dropping any.
+    /// Whether this decision may be based on cached DCS state. That is allowed if it changes
+    /// nothing, keeps the watchdog armed, publishes positions, or maintains slots without dropping
+    /// any.
     default boolean suitsRecentView() {
         return switch (this) {
             case Hold _ -> true;
@@ -42,20 +42,20 @@ public sealed interface Decision {
         };
     }
 
-    /// Nothing to do; look again after `atMost`, or when woken.
+    /// Do nothing until `atMost` has passed or the loop is woken.
     record Hold(Rule rule, Duration atMost) implements Decision {}
 
-    /// Ask these peers where they stand.
+    /// Request the status of these peers.
     record AskPeers(Rule rule, Set<Peer> peers) implements Decision {
         public AskPeers {
             peers = Set.copyOf(peers);
         }
     }
 
-    /// The store is silent: ask these peers whether we may stay primary.
+    /// The DCS is unreachable: request the consent of these peers to remain primary.
     ///
-    /// @param lasts for how long we count on their consent
-    /// @param majority the consent of a majority is enough, and our own belongs to it
+    /// @param lasts how long the consent is valid
+    /// @param majority whether a majority, including this member, is sufficient
     record AskConsent(Rule rule, Set<Peer> peers, Duration lasts, boolean majority)
             implements Decision {
         public AskConsent {
@@ -63,45 +63,45 @@ public sealed interface Decision {
         }
     }
 
-    /// Nobody leads: ask these peers, and ourselves, whether we may take over.
+    /// There is no leader: request the votes of these peers and of this member.
     ///
-    /// @param lasts how long a vote binds
+    /// @param lasts how long a vote is binding
     record AskVotes(Rule rule, Set<Peer> peers, Duration lasts) implements Decision {
         public AskVotes {
             peers = Set.copyOf(peers);
         }
     }
 
-    /// Ask a source whether the local data can follow it.
+    /// Check whether the local data can follow a source.
     record Compare(Rule rule, Upstream source) implements Decision {}
 
-    /// One guarded write to the store, or one call for the lease.
+    /// Perform one conditional write or lease operation on the DCS.
     record Coordinate(Rule rule, CoordinationStep step) implements Decision {}
 
-    /// One short order to PostgreSQL.
+    /// Run one short operation on PostgreSQL.
     record Operate(Rule rule, PostgresOrder order) implements Decision {}
 
-    /// Begin a long task in the background.
+    /// Start a long task in the background.
     ///
-    /// @param request the operator's request that it fulfils; null for none
+    /// @param request the ID of the operator request that it serves; null for none
     record Begin(Rule rule, PostgresTask task, @Nullable Long request) implements Decision {}
 
     /// Cancel the running task.
     record Cancel(Rule rule) implements Decision {}
 
-    /// Stop accepting writes now, whatever runs, by force if it must be.
+    /// Stop accepting writes immediately, by force if necessary, even while a task is running.
     record Fence(Rule rule) implements Decision {}
 
     /// Arm or disarm the watchdog.
     record Guard(Rule rule, boolean on) implements Decision {}
 
-    /// Tell an operator how the request ended.
+    /// Report the result of a request to the operator.
     record Answer(Rule rule, long request, OperatorRequest.Outcome outcome) implements Decision {}
 
-    /// End the agent.
+    /// Terminate the agent.
     record Exit(Rule rule, int code) implements Decision {}
 
-    /// The members that a question goes to, by name.
+    /// Returns the names of the peers.
     static Set<MemberName> namesOf(Set<Peer> peers) {
         return peers.stream()
                 .map(Peer::name)

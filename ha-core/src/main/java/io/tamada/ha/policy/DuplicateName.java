@@ -8,22 +8,23 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The member key of this name was written for another data directory or another machine: a copy of
-/// this member runs, or this machine has been rebooted. Only time tells which, because the key of a
-/// dead agent expires. Until then this member publishes nothing and takes no lease.
+/// Handles a member key with this member's name that was written for another data directory or
+/// host. Either a duplicate of this member is running, or this host was rebooted. Only waiting
+/// distinguishes the two, because the key of a dead agent expires. Until then this member publishes
+/// nothing and acquires no lease.
 public final class DuplicateName {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private DuplicateName() {}
 
-    /// Whether this agent must leave the keys of its name alone.
+    /// Whether this agent must not write the keys that have its name.
     public static boolean isTaken(Observation seen) {
         return seen.lease() == null && isForeign(seen);
     }
 
-    /// Whether the member key of this name is another agent's. Where member keys do not expire
-    /// (Kubernetes) the platform keeps the names unique.
+    /// Whether the member key with this name belongs to another agent. If member keys do not expire
+    /// (Kubernetes), the platform keeps names unique.
     public static boolean isForeign(Observation seen) {
         MemberStatus key =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
@@ -37,8 +38,8 @@ public final class DuplicateName {
                 && key.location().stream().noneMatch(mine::contains);
     }
 
-    /// @return null when the name is this member's
-    static @Nullable Decision decide(Deliberation d) {
+    /// @return null if the name belongs to this member
+    static @Nullable Decision decide(DecisionContext d) {
         if (!isTaken(d.seen)) {
             d.memory.nameTakenNanos = null;
             return null;
@@ -55,7 +56,7 @@ public final class DuplicateName {
             return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
         }
         // Consul may keep a dead session for twice its ttl.
-        return d.longAgo(since, d.ttl().multipliedBy(2).plus(d.loopWait()))
+        return d.hasElapsed(since, d.ttl().multipliedBy(2).plus(d.loopWait()))
                 ? d.said(new Decision.Exit(Rule.DUPLICATE_NAME, 1))
                 : d.holdFor(SOON, Rule.WAIT_FOR_OWN_KEY);
     }

@@ -25,24 +25,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Nobody leads: take the lease, or leave it to a better one.
+/// Rules for a cluster without a leader: acquire the lease, or leave it to a better candidate.
 final class ElectionRules {
 
-    /// How soon to look again while somebody else is expected to take over.
+    /// The polling interval while another member is expected to take over.
     private static final Duration SOON = Duration.ofMillis(500);
 
-    /// How soon while positions are about to become final.
+    /// The polling interval while WAL positions are about to become final.
     private static final Duration VERY_SOON = Duration.ofMillis(50);
 
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
-    /// By how much the clocks of members may differ, however short their turns are.
+    /// The minimum allowance for clock skew between members, however short `loop_wait` is.
     private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
 
-    /// How long a race waits for receivers to stop, here and on peers.
+    /// How long a race waits for the local and remote WAL receivers to stop.
     private static final Duration REVOKE_LIMIT = Duration.ofSeconds(1);
 
-    Decision decide(Deliberation d, Situation.Leaderless s) {
+    Decision decide(DecisionContext d, Situation.Leaderless s) {
         if (d.memory.backoffSinceNanos == null) {
             d.memory.backoffSinceNanos = d.seen.now();
         }
@@ -60,9 +60,9 @@ final class ElectionRules {
         };
     }
 
-    /// A server that may accept writes, now or as soon as it has started, while nobody leads and it
-    /// can't be asked, is stopped.
-    private static Decision notReady(Deliberation d) {
+    /// Fences a server that cannot be queried and may accept writes, now or after startup, while
+    /// there is no leader.
+    private static Decision notReady(DecisionContext d) {
         if (!d.paused() && d.seen.postgres().mayAcceptWrites()) {
             d.memory.rewind = new RewindState.Check();
             return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
@@ -70,9 +70,9 @@ final class ElectionRules {
         return d.holdFor(SOON, Rule.NOT_READY_FOR_RACE);
     }
 
-    // ---- a running primary
+    // ---- running primary
 
-    private static Decision primary(Deliberation d, ClusterView view) {
+    private static Decision primary(DecisionContext d, ClusterView view) {
         Timeline known = d.seen.postgres().timeline();
         int timeline = known == null ? 0 : known.value();
         if (!d.paused() && timeline < view.timeline()) {
@@ -99,9 +99,9 @@ final class ElectionRules {
         return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
     }
 
-    // ---- a standby
+    // ---- standby
 
-    private Decision standby(Deliberation d, ClusterView stored, LocalPostgres.Standby standby) {
+    private Decision standby(DecisionContext d, ClusterView stored, LocalPostgres.Standby standby) {
         ClusterView view = OutdatedDcs.trusted(d, stored);
         FailoverRequest request = dueRequest(view, d);
         Decision out = outOfRace(d, view, request);
@@ -137,7 +137,7 @@ final class ElectionRules {
         if (Handover.isIncomplete(d, view, request, standby.position())
                 && !handedOver(d, view, request)
                 && !raceLasts(d, d.ttl())) {
-            return notBest(d, "I lack the last WAL of the old leader");
+            return notBest(d, "the last WAL of the former leader is missing");
         }
         if (request != null && !appointed) {
             return requested(d, view, standby, request);
@@ -150,9 +150,9 @@ final class ElectionRules {
         return race(d, view, standby, racePeers(d, view), formerLeader(d, view));
     }
 
-    /// Reasons that keep this node out whatever the others say.
+    /// Checks the conditions that exclude this member regardless of the other members.
     private static @Nullable Decision outOfRace(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
         boolean iAmAskedFor = request != null && d.me().equals(request.target());
         if (d.seen.now() < d.memory.noRaceUntilNanos) {
             return d.holdFor(SOON, Rule.RACE_AFTER_FAILED_PROMOTE);
@@ -193,26 +193,27 @@ final class ElectionRules {
         return null;
     }
 
-    /// The last leader, while the one who is to follow it has not taken over. In pause it is the
-    /// only other one who may lead: nothing would have changed but for that order.
+    /// Whether this member is the former leader and the requested successor has not taken over. In
+    /// maintenance mode it is the only other eligible member, because it would still be the leader
+    /// without that request.
     private static boolean handedOver(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
         return request != null && d.me().equals(formerLeader(d, view));
     }
 
-    /// A promise to a primary that goes on without the store does not outlive the one who gave it.
-    /// So for one ttl after the start it counts as given, unless everybody who could have asked for
-    /// it answers and is a standby. Where votes are needed they tell.
-    private static @Nullable Decision forgottenPromise(Deliberation d, ClusterView view) {
+    /// Failsafe consent is lost when the agent restarts. For one ttl after startup it is therefore
+    /// assumed to have been given, unless every member that could have requested it responds as a
+    /// standby. In quorum failsafe mode the votes cover this case.
+    private static @Nullable Decision forgottenPromise(DecisionContext d, ClusterView view) {
         Long started = d.memory.firstTurnNanos;
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
                 || view.failsafe().value().isEmpty()
                 || view.failsafe().value().needsVotes()
                 || started == null
-                || d.longAgo(started, d.ttl())) {
+                || d.hasElapsed(started, d.ttl())) {
             return null;
         }
-        Collection<Peer> peers = Candidates.everybody(d, view).values();
+        Collection<Peer> peers = Candidates.allKnownPeers(d, view).values();
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {
             return question;
@@ -220,10 +221,10 @@ final class ElectionRules {
         return Votes.allOthersFollow(d, view) ? null : d.holdFor(SOON, Rule.PROMISE_MAY_RUN);
     }
 
-    /// `primary_race_backoff`: WAL that still arrives means that the primary lives. It gets one
+    /// Implements `primary_race_backoff`. If WAL still arrives, the primary is alive. WAL has one
     /// `loop_wait` to arrive.
     private static @Nullable Decision backoff(
-            Deliberation d, LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
+            DecisionContext d, LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
         Duration backoff = d.seen.settings().primaryRaceBackoff();
         Long since = d.memory.backoffSinceNanos;
         if (backoff.isZero()
@@ -235,10 +236,10 @@ final class ElectionRules {
         }
         Long movedAt = d.memory.walMovedNanos;
         boolean moved =
-                !d.longAgo(since, d.loopWait())
+                !d.hasElapsed(since, d.loopWait())
                         || (standby.isStreaming()
                                 && movedAt != null
-                                && !d.longAgo(movedAt, d.loopWait()));
+                                && !d.hasElapsed(movedAt, d.loopWait()));
         Duration left = backoff.minusNanos(d.seen.now() - since);
         if (left.isPositive() && moved) {
             return d.holdFor(SOON, Rule.RACE_BACKOFF, left.toSeconds());
@@ -246,15 +247,16 @@ final class ElectionRules {
         return null;
     }
 
-    /// Revoke, then count: the receiver is stopped first, so that the position is final.
-    private static @Nullable Decision stopReceiver(Deliberation d, LocalPostgres.Standby standby) {
+    /// Stops the WAL receiver before positions are compared, so that the local position is final.
+    private static @Nullable Decision stopReceiver(
+            DecisionContext d, LocalPostgres.Standby standby) {
         if (d.standbyCluster()) {
             return null;
         }
         String generation = generation(d);
-        boolean told = Objects.equals(d.memory.generation, generation);
+        boolean published = Objects.equals(d.memory.generation, generation);
         boolean waitedEnough = raceLasts(d, REVOKE_LIMIT);
-        if (!told || (standby.isStreaming() && !waitedEnough)) {
+        if (!published || (standby.isStreaming() && !waitedEnough)) {
             boolean attached = standby.isStreaming() || !Upstream.none().equals(standby.upstream());
             if (attached && d.notYet(Rule.STOP_RECEIVER)) {
                 return d.operate(
@@ -264,15 +266,15 @@ final class ElectionRules {
                 return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
             }
             d.memory.generation = generation;
-            // The turn ends here, so that the position is published as final before others ask for
+            // End the cycle here, so that the position is published as final before peers request
             // it.
             return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
         }
         return null;
     }
 
-    /// The lease that ended, as a text that is the same on all members.
-    static String generation(Deliberation d) {
+    /// Returns an identifier of the ended lease that is the same on all members.
+    static String generation(DecisionContext d) {
         ClusterView before = d.memory.lastHealthy;
         return before != null
                         && before.leader()
@@ -281,15 +283,16 @@ final class ElectionRules {
                 : "none";
     }
 
-    static boolean raceLasts(Deliberation d, Duration atLeast) {
+    static boolean raceLasts(DecisionContext d, Duration atLeast) {
         Long since = d.memory.backoffSinceNanos;
-        return since != null && d.longAgo(since, atLeast);
+        return since != null && d.hasElapsed(since, atLeast);
     }
 
-    // ---- on request
+    // ---- requested switchover or failover
 
-    /// A request that is due. One that is scheduled for later has no say in an unplanned race.
-    static @Nullable FailoverRequest dueRequest(ClusterView view, Deliberation d) {
+    /// Returns the request if it is due. A request scheduled for later does not affect an unplanned
+    /// race.
+    static @Nullable FailoverRequest dueRequest(ClusterView view, DecisionContext d) {
         if (view.failover() == null) {
             return null;
         }
@@ -302,36 +305,39 @@ final class ElectionRules {
         return request;
     }
 
-    /// The leader went by its own clock, which may be ahead of ours.
-    private static boolean isForLater(Deliberation d, Instant due) {
+    /// The leader used its own clock, which may be ahead of the local one.
+    private static boolean isForLater(DecisionContext d, Instant due) {
         boolean longTurns = d.loopWait().compareTo(CLOCKS_DIFFER) > 0;
         return due.isAfter(d.seen.wall().plus(longTurns ? d.loopWait() : CLOCKS_DIFFER));
     }
 
-    /// Asked to take over, now or later, and not able to for a whole ttl: members that run Patroni
-    /// wait for this one without end.
-    private static @Nullable Decision giveUpRequest(Deliberation d, ClusterView view) {
+    /// Clears a current or scheduled request for this member if it could not take over for a whole
+    /// ttl. Patroni members would otherwise wait for it indefinitely.
+    private static @Nullable Decision giveUpRequest(DecisionContext d, ClusterView view) {
         Versioned<FailoverRequest> key = view.failover();
         return key != null
                         && d.me().equals(key.value().target())
                         && !d.paused()
                         && raceLasts(d, d.ttl())
                         && d.notYet(Rule.CLEAR_REQUEST)
-                ? SwitchoverRules.clear(d, key, "I can't take over")
+                ? SwitchoverRules.clear(d, key, "this member cannot be promoted")
                 : null;
     }
 
-    /// This member is the one that was asked for: there is nobody to compare with. Except in quorum
-    /// mode, where one voter alone may lack what others confirmed.
+    /// This member is the requested candidate, so no comparison is needed. This does not apply to a
+    /// switchover in quorum mode, where a single voter may lack commits that others confirmed.
     private static Decision appointed(
-            Deliberation d, ClusterView view, LocalPostgres.Standby standby, boolean lossAccepted) {
+            DecisionContext d,
+            ClusterView view,
+            LocalPostgres.Standby standby,
+            boolean lossAccepted) {
         String unfit =
                 Candidates.unfit(d, view, standby.position(), timeline(standby), !lossAccepted);
         return unfit == null || lossAccepted ? acquire(d, view) : notBest(d, unfit);
     }
 
     private Decision requested(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             LocalPostgres.Standby standby,
             FailoverRequest request) {
@@ -364,8 +370,8 @@ final class ElectionRules {
                 return acquire(d, view);
             }
         }
-        // The successor may have led, and be lost. Then it takes votes to tell who has what it
-        // acknowledged, and that of the former leader counts.
+        // The successor may have been the leader and then failed. In that case votes are needed to
+        // find its acknowledged commits, and the former leader's vote counts.
         boolean all =
                 (quorum && raceLasts(d, REVOKE_LIMIT))
                         || Handover.isIncomplete(d, view, request, mine);
@@ -374,10 +380,10 @@ final class ElectionRules {
         return race(d, view, standby, peers, from);
     }
 
-    /// A requested candidate that is well goes first, for at most one ttl.
+    /// A healthy requested candidate takes precedence for up to one ttl.
     private static @Nullable Decision waitForCandidate(
-            Deliberation d, ClusterView view, MemberName target, Lsn mine) {
-        Peer peer = Candidates.everybody(d, view).get(target);
+            DecisionContext d, ClusterView view, MemberName target, Lsn mine) {
+        Peer peer = Candidates.allKnownPeers(d, view).get(target);
         if (peer == null) {
             d.because("the requested candidate " + target + " does not exist");
             return null;
@@ -389,13 +395,13 @@ final class ElectionRules {
         if (d.answerOf(target) instanceof Answered a
                 && !a.tags().noFailover()
                 && !a.watchdogFailed()) {
-            // A candidate that was handed everything does not stop its receiver to be compared.
+            // A candidate that has received all WAL does not stop its receiver for a comparison.
             boolean compares =
                     a.leaseGeneration() != null && a.leaseGeneration().equals(d.memory.generation);
             if (compares
                     && a.position().isBefore(mine)
                     && !(dueRequest(view, d) instanceof FailoverRequest.Failover)) {
-                d.because("the requested candidate " + target + " has less WAL than I");
+                d.because("the requested candidate " + target + " has less WAL than this member");
                 return null;
             }
             return d.holdFor(SOON, Rule.CANDIDATE_GOES_FIRST, target);
@@ -404,9 +410,10 @@ final class ElectionRules {
         return null;
     }
 
-    /// The leader that stepped down comes back only if nobody else can, or does within one ttl.
+    /// The demoted leader takes over again only if no other member can, or none does within one
+    /// ttl.
     private static @Nullable Decision leaveItToOthers(
-            Deliberation d, ClusterView view, Lsn mine, @Nullable MemberName sickCandidate) {
+            DecisionContext d, ClusterView view, Lsn mine, @Nullable MemberName sickCandidate) {
         return switch (SuccessionRules.ask(
                 d,
                 view,
@@ -422,17 +429,17 @@ final class ElectionRules {
         };
     }
 
-    // ---- the race
+    // ---- leader race
 
-    private static Collection<Peer> racePeers(Deliberation d, ClusterView view) {
+    private static Collection<Peer> racePeers(DecisionContext d, ClusterView view) {
         boolean sync = Candidates.syncActive(d, view);
         SyncState state = view.sync().value();
-        return Candidates.everybody(d, view).values().stream()
+        return Candidates.allKnownPeers(d, view).values().stream()
                 .filter(p -> !sync || state.includes(p.name()))
                 .toList();
     }
 
-    private static @Nullable MemberName formerLeader(Deliberation d, ClusterView view) {
+    private static @Nullable MemberName formerLeader(DecisionContext d, ClusterView view) {
         if (Candidates.syncActive(d, view)) {
             return view.sync().value().leader();
         }
@@ -441,7 +448,7 @@ final class ElectionRules {
     }
 
     private Decision race(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             LocalPostgres.Standby standby,
             Collection<Peer> listed,
@@ -475,34 +482,33 @@ final class ElectionRules {
         };
     }
 
-    /// Whatever the keys say, a member on a later timeline is compared, and so is every member when
-    /// the keys are in doubt.
+    /// Adds members on a later timeline regardless of the keys, and all members if the keys are in
+    /// doubt.
     private static Collection<Peer> withRivals(
-            Deliberation d, Collection<Peer> listed, Set<MemberName> rivals) {
+            DecisionContext d, Collection<Peer> listed, Set<MemberName> rivals) {
         boolean doubted =
                 d.memory.leaseDoubtedNanos != null || OutdatedDcs.isOutdated(d, d.storedView());
-        return Candidates.everybody(d, d.storedView()).values().stream()
+        return Candidates.allKnownPeers(d, d.storedView()).values().stream()
                 .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
                 .toList();
     }
 
-    /// Names the members whose position does not matter.
-    private static void notCompared(Deliberation d, ClusterView view, Collection<Peer> peers) {
+    /// Records the members that are not compared.
+    private static void notCompared(DecisionContext d, ClusterView view, Collection<Peer> peers) {
         Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
         for (MemberName name : view.members().keySet()) {
             if (!compared.contains(name) && !name.equals(d.me())) {
                 d.because(
-                        Candidates.everybody(d, view).containsKey(name)
+                        Candidates.allKnownPeers(d, view).containsKey(name)
                                 ? name
-                                        + " may not take over: it is not a synchronous standby, or led"
-                                        + " and asked to be relieved"
-                                : name + " can't be asked: it has published no address");
+                                        + " is not a candidate: it is not a synchronous standby, or it is the leader that stepped down"
+                                : name + " cannot be queried: it has not published an API address");
             }
         }
     }
 
-    /// A peer that can say which lease its position is final for, and says another.
-    private static boolean positionMayGrow(Deliberation d, Peer peer) {
+    /// Whether the peer reports a position that is final for a different lease.
+    private static boolean positionMayGrow(DecisionContext d, Peer peer) {
         PeerAnswer answer = d.answerOf(peer.name());
         return answer instanceof Answered a
                 && a.inRecovery()
@@ -510,7 +516,7 @@ final class ElectionRules {
                 && !a.leaseGeneration().equals(d.memory.generation);
     }
 
-    private static Decision acquire(Deliberation d, ClusterView view) {
+    private static Decision acquire(DecisionContext d, ClusterView view) {
         if (!d.notYet(Rule.WIN_RACE)) {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
         }
@@ -522,7 +528,7 @@ final class ElectionRules {
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }
 
-    private static Decision notBest(Deliberation d, String reason) {
+    private static Decision notBest(DecisionContext d, String reason) {
         return d.holdFor(SOON, Rule.NOT_THE_HEALTHIEST, reason);
     }
 

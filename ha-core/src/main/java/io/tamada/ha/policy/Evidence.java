@@ -9,14 +9,15 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What was asked for and done in this turn. Forgotten when the turn ends.
+/// The responses and outcomes collected in the current HA cycle. They are discarded when the cycle
+/// ends.
 ///
-/// @param peers answers of peers that were asked
-/// @param consents answers of peers that were asked for consent; null when nobody was asked
-/// @param compared the source that the local data was compared with; null when it wasn't
-/// @param divergence what came of that
-/// @param outcomes rule to the outcome of its decision; a rule that has one here has fired in this
-///   turn
+/// @param peers the responses to status requests
+/// @param consents the responses to consent or vote requests; null if none were sent
+/// @param compared the source that the local data was compared with; null if there was no
+///   comparison
+/// @param divergence the result of that comparison
+/// @param outcomes the outcome of each rule that has fired in this cycle
 public record Evidence(
         Map<MemberName, PeerAnswer> peers,
         @Nullable Map<MemberName, Consent> consents,
@@ -32,7 +33,7 @@ public record Evidence(
         outcomes = Map.copyOf(outcomes);
     }
 
-    /// True when the rule has had its turn.
+    /// Whether the rule has fired in this cycle.
     public boolean has(Rule rule) {
         return outcomes.containsKey(rule);
     }

@@ -10,13 +10,13 @@ import io.tamada.ha.port.PeerClient;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The cluster as it is known while the primary leads by consent: the last view, with what the
-/// requests and answers of failsafe mode have added.
+/// The cluster state while the primary runs by failsafe consent: the last view, updated from
+/// failsafe requests and responses.
 final class FailsafeView {
 
     private FailsafeView() {}
 
-    /// For a standby that has consented. The primary's member key may have expired.
+    /// Builds the view for a standby that has consented. The primary's member key may have expired.
     static ClusterView withRequest(ClusterView view, PeerClient.FailsafePing request) {
         Map<String, Lsn> slots = new HashMap<>(view.status().slots());
         slots.putAll(request.slots());
@@ -38,7 +38,7 @@ final class FailsafeView {
         return result.build();
     }
 
-    /// For the primary: the positions that the standbys have reported.
+    /// Builds the view for the primary, with the positions that the standbys reported.
     static ClusterView withAnswers(ClusterView view, Map<MemberName, PeerClient.Consent> answers) {
         ClusterView.Builder result = view.toBuilder();
         answers.forEach((name, answer) -> {

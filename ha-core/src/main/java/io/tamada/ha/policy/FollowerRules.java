@@ -13,19 +13,20 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody else leads: don't accept writes, follow the right upstream, notice divergence.
+/// Rules for when another member is the leader: accept no writes, follow the correct upstream and
+/// detect divergence.
 final class FollowerRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration VERY_SOON = Duration.ofMillis(200);
     private static final Duration SETTLING = Duration.ofSeconds(5);
 
-    /// Whatever else is to be done, nobody writes beside the leader.
-    @Nullable Decision fence(Deliberation d, Situation.Following s) {
+    /// Fences a second primary. This takes precedence over all other follower rules.
+    @Nullable Decision fence(DecisionContext d, Situation.Following s) {
         return d.seen.postgres().mayAcceptWrites() && !d.paused() ? stalePrimary(d, s) : null;
     }
 
-    @Nullable Decision follow(Deliberation d, Situation.Following s) {
+    @Nullable Decision follow(DecisionContext d, Situation.Following s) {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Standby standby -> standby(d, s, standby);
             case LocalPostgres.Starting starting -> starting(d, s, starting);
@@ -38,10 +39,10 @@ final class FollowerRules {
         };
     }
 
-    /// A standby that needs more WAL to be consistent would wait for ever for a source that does
-    /// not lead any more.
+    /// A standby that needs more WAL to become consistent would wait forever for an upstream that
+    /// is no longer the leader.
     private static @Nullable Decision starting(
-            Deliberation d, Situation.Following s, LocalPostgres.Starting starting) {
+            DecisionContext d, Situation.Following s, LocalPostgres.Starting starting) {
         Upstream wanted = d.upstream(s.view(), s.leader());
         boolean waitsElsewhere =
                 starting.standby()
@@ -60,15 +61,15 @@ final class FollowerRules {
         return isUncompared(d, wanted) ? null : repoint(d, wanted);
     }
 
-    /// Two primaries: this one is the wrong one. One that is on its way down may still have clients
-    /// that write.
-    private static Decision stalePrimary(Deliberation d, Situation.Following s) {
+    /// Prevents split-brain by fencing the primary without the lease. A server that is shutting
+    /// down may still have clients that write.
+    private static Decision stalePrimary(DecisionContext d, Situation.Following s) {
         d.memory.rewind = new RewindState.Check();
         return d.said(new Decision.Fence(Rule.FENCE_STALE_PRIMARY), s.leader());
     }
 
     private static @Nullable Decision standby(
-            Deliberation d, Situation.Following s, LocalPostgres.Standby standby) {
+            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
         d.memory.generation = null;
         d.memory.steppingDown = null;
         d.memory.wonRequest = null;
@@ -86,7 +87,10 @@ final class FollowerRules {
         }
         if (!wanted.equals(standby.upstream())) {
             return isUncompared(d, wanted)
-                    ? d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, "it is compared before it streams")
+                    ? d.holdFor(
+                            SOON,
+                            Rule.DIVERGENCE_UNKNOWN,
+                            "timelines must be compared before streaming starts")
                     : repoint(d, wanted);
         }
         if (standby.replayPaused()
@@ -98,9 +102,10 @@ final class FollowerRules {
         return MissingWalRules.decide(d, s.view(), s.leader());
     }
 
-    /// The leader went on to another timeline, or the stream doesn't come: compare before going on.
+    /// Schedules a timeline comparison if the leader is on a newer timeline or streaming does not
+    /// start.
     private static void suspectNewTimeline(
-            Deliberation d, Situation.Following s, LocalPostgres.Standby standby) {
+            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
         if (standby.isStreaming()
                 || d.memory.rewind.isPending()
                 || d.memory.rewind instanceof RewindState.Failed) {
@@ -118,21 +123,21 @@ final class FollowerRules {
         }
     }
 
-    /// It was to be compared before this leader came, and has not been: below an equal timeline
-    /// number PostgreSQL would stream another branch's log into it. Members of a standby cluster
-    /// are compared with the other cluster instead, which may never be able to answer.
-    static boolean isUncompared(Deliberation d, Upstream wanted) {
+    /// Whether a required comparison is still pending. With equal timeline numbers, PostgreSQL
+    /// would stream WAL from another branch into the local data. Members of a standby cluster are
+    /// exempt, because they are compared with the source cluster, which may never respond.
+    static boolean isUncompared(DecisionContext d, Upstream wanted) {
         return wanted instanceof Upstream.Member
                 && !d.standbyCluster()
                 && d.memory.rewind instanceof RewindState.Check
                 && d.outcome(Rule.FOLLOW) == null;
     }
 
-    static @Nullable Decision repoint(Deliberation d, Upstream wanted) {
+    static @Nullable Decision repoint(DecisionContext d, Upstream wanted) {
         Object name =
                 wanted instanceof Upstream.Member(MemberName n, _)
                         ? n
-                        : wanted.isNone() ? "nobody" : "the remote source";
+                        : wanted.isNone() ? "none" : "the remote source";
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
             d.memory.rewind =
@@ -142,26 +147,26 @@ final class FollowerRules {
             return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
         }
         if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart(String why))) {
-            d.because("a reload is not enough: " + why);
+            d.because("a reload is not sufficient: " + why);
             return d.begin(
                     Rule.FOLLOW_BY_RESTART,
                     new PostgresTask.Restart(wanted, d.startTimeout()),
                     name);
         }
         if (tried instanceof Outcome.OfOrder(OrderResult.Failed(String problem))) {
-            d.because("following " + name + " failed: " + problem);
+            d.because("changing the upstream to " + name + " failed: " + problem);
         }
         return null;
     }
 
-    /// What a standby does in every turn, when nothing else is to be done.
-    Decision routine(Deliberation d, Situation.Following s) {
+    /// The routine work of a standby in every HA cycle, if no other rule applies.
+    Decision routine(DecisionContext d, Situation.Following s) {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
             return d.seen.postgres().mayAcceptWrites()
                     ? d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE)
                     : d.holdFor(SOON, Rule.NOT_READY_TO_FOLLOW);
         }
-        Decision duty = Duties.ofEverybody(d, s.view());
+        Decision duty = CommonRules.perform(d, s.view());
         if (duty != null) {
             return duty;
         }
@@ -173,25 +178,26 @@ final class FollowerRules {
         if (proof != null) {
             return proof;
         }
-        Duration next = nextLook(d, isSettled(d, s.view(), s.leader()));
+        Duration next = nextCycleDelay(d, isSettled(d, s.view(), s.leader()));
         return d.standbyCluster()
                 ? d.holdFor(next, Rule.FOLLOWS_STANDBY_LEADER, s.leader())
                 : d.holdFor(next, Rule.FOLLOWS, s.leader());
     }
 
-    /// After a change the member looks again quickly, so that the others see the outcome at once.
-    private static Duration nextLook(Deliberation d, boolean settled) {
+    /// After a change the member runs cycles more often, so that other members see the result
+    /// quickly.
+    private static Duration nextCycleDelay(DecisionContext d, boolean settled) {
         if (settled) {
             d.memory.unsettledSinceNanos = null;
             return d.loopWait();
         }
         long since = Objects.requireNonNullElse(d.memory.unsettledSinceNanos, d.seen.now());
         d.memory.unsettledSinceNanos = since;
-        return d.longAgo(since, SETTLING) ? SOON : VERY_SOON;
+        return d.hasElapsed(since, SETTLING) ? SOON : VERY_SOON;
     }
 
-    /// It streams the leader's timeline, or there is nobody to stream from.
-    private static boolean isSettled(Deliberation d, ClusterView view, MemberName leader) {
+    /// Whether the standby streams on the leader's timeline, or has no upstream.
+    private static boolean isSettled(DecisionContext d, ClusterView view, MemberName leader) {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
                 || d.upstream(view, leader).isNone()) {
             return true;

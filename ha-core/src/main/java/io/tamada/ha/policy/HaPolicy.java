@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The failover policy: from what was seen to the one thing to do next.
+/// The failover policy. It maps an observation to the next action.
 ///
-/// A pure function: no I/O, no clock, no randomness, no logging, no state. Every branch is a
+/// This is a pure function without I/O, clock, randomness, logging or state. Every branch is a
 /// [Rule].
 public final class HaPolicy {
 
@@ -25,16 +25,15 @@ public final class HaPolicy {
     private final RequestRules requests = new RequestRules();
     private final LeaseRules lease = new LeaseRules();
 
-    /// A policy has no settings: all it goes by is in the observation.
+    /// Creates the policy. It has no settings; all input is in the observation.
     public HaPolicy() {
-        // Nothing to be kept.
+        // Stateless.
     }
 
-    /// Decides. The next memory is part of the answer; the caller brings it along in the next
-    /// observation.
+    /// Decides the next action. The caller must pass the returned memory in the next observation.
     public Step decide(Observation seen) {
-        Deliberation d = new Deliberation(seen);
-        Recollection.update(d);
+        DecisionContext d = new DecisionContext(seen);
+        PolicyStateUpdater.update(d);
         Situation situation = Situation.of(seen);
         Decision decision = decide(d, situation);
         if (!(decision instanceof Decision.Hold hold)) {
@@ -52,7 +51,7 @@ public final class HaPolicy {
         return d.step(shortened(d, hold));
     }
 
-    private Decision decide(Deliberation d, Situation situation) {
+    private Decision decide(DecisionContext d, Situation situation) {
         Decision duplicate = DuplicateName.decide(d);
         if (duplicate != null) {
             return duplicate;
@@ -67,14 +66,14 @@ public final class HaPolicy {
             case Situation.NoData s ->
                     first(
                             () -> lease.decide(d, s.view()),
-                            () -> d.seen.postgres().isUp() ? null : Duties.configure(d),
+                            () -> d.seen.postgres().isUp() ? null : CommonRules.configure(d),
                             () -> requests.decide(d, s.view()),
                             () -> InterruptedWorkRules.decide(d, s.view()),
                             () -> bootstrap.decide(d, s));
             case Situation.Down s ->
                     first(
                             () -> lease.decide(d, s.view()),
-                            () -> Duties.configure(d),
+                            () -> CommonRules.configure(d),
                             () -> requests.decide(d, s.view()),
                             () -> InterruptedWorkRules.decide(d, s.view()),
                             () -> identity.decide(d, s.view()),
@@ -114,7 +113,7 @@ public final class HaPolicy {
         };
     }
 
-    /// The first that has something to say; the last always has.
+    /// Returns the first non-null decision. The last consideration must always return one.
     private static Decision first(Consideration... considerations) {
         for (Consideration consideration : considerations) {
             Decision decision = consideration.decide();
@@ -122,7 +121,7 @@ public final class HaPolicy {
                 return decision;
             }
         }
-        throw new IllegalStateException("no rule had anything to say");
+        throw new IllegalStateException("no rule produced a decision");
     }
 
     @FunctionalInterface
@@ -130,17 +129,17 @@ public final class HaPolicy {
         @Nullable Decision decide();
     }
 
-    /// A hold ends early enough to act before the lease's edge or that of the others' consent, and
-    /// in time for what is planned.
-    private static Decision.Hold shortened(Deliberation d, Decision.Hold hold) {
+    /// Shortens a wait so that the member can act before its lease or failsafe consent expires, and
+    /// before a scheduled action.
+    private static Decision.Hold shortened(DecisionContext d, Decision.Hold hold) {
         Duration atMost = hold.atMost();
         Duration left = d.entitledFor();
         if (left != null && d.seen.postgres().mayAcceptWrites()) {
-            atMost = Deliberation.shorter(atMost, left.minus(LeaseMargins.stop(d.ttl())));
+            atMost = DecisionContext.shorter(atMost, left.minus(LeaseMargins.stop(d.ttl())));
         }
         Instant planned = planned(d);
         if (planned != null && planned.isAfter(d.seen.wall())) {
-            atMost = Deliberation.shorter(atMost, Duration.between(d.seen.wall(), planned));
+            atMost = DecisionContext.shorter(atMost, Duration.between(d.seen.wall(), planned));
         }
         return atMost.equals(hold.atMost())
                 ? hold
@@ -148,8 +147,8 @@ public final class HaPolicy {
                         hold.rule(), atMost.compareTo(SHORTEST) < 0 ? SHORTEST : atMost);
     }
 
-    /// When the next thing is to be done that somebody scheduled.
-    private static @Nullable Instant planned(Deliberation d) {
+    /// Returns the time of the next scheduled restart or switchover.
+    private static @Nullable Instant planned(DecisionContext d) {
         if (d.paused()) {
             return null;
         }

@@ -14,20 +14,21 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A switchover loses nothing: the successor has the shutdown checkpoint, or the old primary stays.
+/// Makes a switchover lossless: either the successor has the shutdown checkpoint, or the old
+/// primary resumes.
 ///
-/// The old leader checks that before it releases the lease. The other members check it too, because
-/// the old leader may be a Patroni, or may have failed half-way.
+/// The old leader checks this before it releases the lease. The other members check it too, because
+/// the old leader may run Patroni or may have failed midway.
 final class Handover {
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
     private Handover() {}
 
-    // ---- the old leader
+    // ---- old leader
 
-    /// Whether the last WAL can reach this member at all. If not, the primary is not even stopped.
-    static boolean receivesWal(Deliberation d, ClusterView view, MemberName name) {
+    /// Whether this member can receive the last WAL. If it cannot, the primary is not stopped.
+    static boolean receivesWal(DecisionContext d, ClusterView view, MemberName name) {
         if (d.standbyCluster()) {
             return true;
         }
@@ -42,10 +43,11 @@ final class Handover {
                         && ConnectionRules.mayBeServing(d.seen);
     }
 
-    /// The server has stopped and the lease is still held, so nobody else can have been promoted.
+    /// Verifies the successor while the server is stopped and the lease is still held, so no other
+    /// member can have been promoted.
     ///
-    /// @return null when the lease may be released
-    static @Nullable Decision verify(Deliberation d, ClusterView view, SteppingDown begun) {
+    /// @return null if the lease may be released
+    static @Nullable Decision verify(DecisionContext d, ClusterView view, SteppingDown begun) {
         if (d.seen.lease() == null
                 || begun.why() != SteppingDown.Why.SWITCHOVER
                 || d.standbyCluster()) {
@@ -55,12 +57,12 @@ final class Handover {
         d.memory.steppingDown = down;
         ControlData.Shutdown shutdown = d.shutdown();
         if (shutdown == null) {
-            return rollBack(d, view, down, "PostgreSQL had not written its shutdown checkpoint");
+            return rollBack(d, view, down, "PostgreSQL did not write its shutdown checkpoint");
         }
         return switch (SuccessionRules.whoHasAll(d, view, down, shutdown)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> null;
-            // A cascading standby gets the last WAL a moment later.
+            // A cascading standby receives the last WAL slightly later.
             case SuccessionRules.Answer.No(String why) ->
                     isOverdue(d, down)
                             ? rollBack(d, view, down, why)
@@ -68,16 +70,16 @@ final class Handover {
         };
     }
 
-    private static boolean isOverdue(Deliberation d, SteppingDown down) {
+    private static boolean isOverdue(DecisionContext d, SteppingDown down) {
         return down.maxGap() != null
-                ? d.longAgo(down.sinceNanos(), down.maxGap())
-                : d.longAgo(
+                ? d.hasElapsed(down.sinceNanos(), down.maxGap())
+                : d.hasElapsed(
                         Objects.requireNonNull(down.stoppedAtNanos()),
                         d.seen.settings().timings().retryTimeout());
     }
 
     private static Decision rollBack(
-            Deliberation d, ClusterView view, SteppingDown down, String reason) {
+            DecisionContext d, ClusterView view, SteppingDown down, String reason) {
         Versioned<FailoverRequest> key = view.failover();
         if (key != null
                 && key.value() instanceof FailoverRequest.Switchover
@@ -85,9 +87,9 @@ final class Handover {
             Duration gap = down.maxGap();
             String when =
                     gap == null
-                            ? "so that no commit is lost"
+                            ? "to avoid losing commits"
                             : "after a gap of " + gap.toSeconds() + " s";
-            return SwitchoverRules.clear(d, key, "given up " + when + ": " + reason);
+            return SwitchoverRules.clear(d, key, "aborted " + when + ": " + reason);
         }
         Decision unguarded = LeaderRules.guarded(d);
         if (unguarded != null) {
@@ -99,28 +101,28 @@ final class Handover {
         return d.begin(Rule.GO_ON_LEADING, new PostgresTask.StartPrimary(d.startTimeout()), reason);
     }
 
-    // ---- the other members
+    // ---- other members
 
     /// Whether the old leader has released the lease and this standby has its last WAL, so that no
     /// other member can have more.
     static boolean isComplete(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return d.standbyCluster()
                 || (wasReleased(d, view, request) && !mine.isBefore(view.status().optime()));
     }
 
     /// Whether the old leader has released the lease and this standby lacks some of its WAL.
     static boolean isIncomplete(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return !d.standbyCluster()
                 && wasReleased(d, view, request)
                 && mine.isBefore(view.status().optime());
     }
 
-    /// A lease that expires takes the member key with it. Where member keys do not expire, that of
-    /// a lost leader still says that it runs.
+    /// The member key expires together with the lease. If member keys do not expire, the key of a
+    /// failed leader still shows it as running.
     private static boolean wasReleased(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
         MemberStatus old =
                 request instanceof FailoverRequest.Switchover s ? view.member(s.leader()) : null;
         return old != null

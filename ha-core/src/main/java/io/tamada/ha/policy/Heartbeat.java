@@ -4,13 +4,13 @@ import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The last renewal of another member's lease, as this member saw it in that member's key.
+/// The last renewal of another member's lease, as observed in its member key.
 ///
-/// @param renewal differs with every renewal
-/// @param ttl what the DCS granted
-/// @param firstSeenNanos the renewal was sent before this
+/// @param renewal a token that changes with every renewal
+/// @param ttl the duration that the DCS granted
+/// @param firstSeenNanos when the renewal was first seen; it was sent before this time
 /// @param lastSeenNanos when the leader key was last seen
-/// @param vanishedNanos when the leader key was first missed; null while it is there
+/// @param vanishedNanos when the leader key was first found missing; null while it exists
 public record Heartbeat(
         MemberName holder,
         String renewal,
@@ -19,7 +19,7 @@ public record Heartbeat(
         long lastSeenNanos,
         @Nullable Long vanishedNanos) {
 
-    /// From then on the next renewal may be published at any moment.
+    /// Returns the earliest time at which the next renewal is expected.
     public long nextNanos() {
         return firstSeenNanos + ttl.toNanos() / 4;
     }

@@ -10,14 +10,14 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.port.PostgresTask;
 import org.jspecify.annotations.Nullable;
 
-/// Does the local data belong to this cluster?
+/// Rules that check whether the local data belongs to this cluster.
 final class IdentityRules {
 
     static final PostgresTask STOP =
             new PostgresTask.Stop(
                     PostgresTask.Stop.Mode.FAST, false, null, PostgresTask.Stop.Reason.SHUTDOWN);
 
-    @Nullable Decision decide(Deliberation d, ClusterView view) {
+    @Nullable Decision decide(DecisionContext d, ClusterView view) {
         SystemId local = d.seen.postgres().systemId();
         if (local == null) {
             return d.seen.postgres() instanceof LocalPostgres.Stopped ? broken(d) : null;
@@ -32,14 +32,14 @@ final class IdentityRules {
         };
     }
 
-    /// Nothing can be started on it, so that somebody else has to lead.
-    private static Decision broken(Deliberation d) {
+    /// The data cannot be started, so another member must become the leader.
+    private static Decision broken(DecisionContext d) {
         return d.seen.lease() != null && d.notYet(Rule.RELEASE_BROKEN_DATA)
                 ? d.release(Rule.RELEASE_BROKEN_DATA, null)
                 : d.hold(Rule.DATA_BROKEN);
     }
 
-    private static @Nullable Decision foreign(Deliberation d, SystemId local, SystemId cluster) {
+    private static @Nullable Decision foreign(DecisionContext d, SystemId local, SystemId cluster) {
         if (!d.paused()) {
             boolean tried = d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, _);
             if (d.seen.postgres().isUp() && !tried) {
@@ -49,16 +49,21 @@ final class IdentityRules {
                     ? d.release(Rule.FOREIGN_LEADER, null)
                     : d.said(new Decision.Exit(Rule.FOREIGN_DATA, 1), local, cluster);
         }
-        d.because("the local system identifier " + local + " is not the cluster's " + cluster);
+        d.because(
+                "the local system identifier "
+                        + local
+                        + " does not match the cluster system identifier "
+                        + cluster);
         return d.seen.lease() != null && d.notYet(Rule.FOREIGN_LEADER)
                 ? d.release(Rule.FOREIGN_LEADER, null)
                 : null;
     }
 
-    /// A primary's agent has to come first: a standby that claimed the cluster could elect itself
-    /// over it. One that we started has no primary that runs without an agent.
+    /// The agent on the primary must start first, because a standby that claimed the cluster could
+    /// elect itself while the primary is running. This does not apply to a standby that this agent
+    /// started, which has no unmanaged primary.
     private static @Nullable Decision unclaimed(
-            Deliberation d, ClusterView view, SystemId local, Precondition when) {
+            DecisionContext d, ClusterView view, SystemId local, Precondition when) {
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
         boolean found = d.memory.lastHealthy == null && !d.memory.startedWithoutStore;
         if (standby && view.isLeaderless() && !d.paused() && found) {
@@ -75,10 +80,10 @@ final class IdentityRules {
         return null;
     }
 
-    /// An operator has removed `/initialize` and started this agent on the data of a primary, as
-    /// after an upgrade or a restore. A cluster that merely lost the key has members that run, or
-    /// has led under this agent.
-    private static boolean isNewIncarnation(Deliberation d, ClusterView view) {
+    /// Whether an operator removed `/initialize` and started this agent on the data of a primary,
+    /// as after an upgrade or a restore. A cluster that only lost the key has running members, or
+    /// has had a leader during this agent's run.
+    private static boolean isNewIncarnation(DecisionContext d, ClusterView view) {
         LocalPostgres postgres = d.seen.postgres();
         boolean primary =
                 postgres instanceof LocalPostgres.Primary

@@ -2,7 +2,7 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.Revision;
 
-/// A claim to make the cluster at which nobody is seen working.
+/// An initialize key for which no member appears to be bootstrapping.
 ///
-/// @param sinceNanos when that was noticed
+/// @param sinceNanos when this was first observed
 public record IdleClaim(Revision claim, long sinceNanos) {}

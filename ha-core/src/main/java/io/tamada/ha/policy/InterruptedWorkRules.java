@@ -7,7 +7,7 @@ import io.tamada.ha.model.Upstream;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A bootstrap or a rewind did not finish. The data looks complete, but an ordinary start would
+/// Rules for an interrupted bootstrap or rewind. The data looks complete, but a normal start would
 /// replay past the recovery target or serve a mix of two timelines.
 final class InterruptedWorkRules {
 
@@ -21,8 +21,8 @@ final class InterruptedWorkRules {
                 && (cluster == null || !cluster.equals(seen.postgres().systemId()));
     }
 
-    /// @return null when no such work stands in the way
-    static @Nullable Decision decide(Deliberation d, ClusterView view) {
+    /// @return null if no interrupted operation blocks the member
+    static @Nullable Decision decide(DecisionContext d, ClusterView view) {
         return switch (d.seen.data().interrupted()) {
             case NOTHING -> null;
             case BOOTSTRAP -> stopBootstrap(d, view);
@@ -30,23 +30,23 @@ final class InterruptedWorkRules {
         };
     }
 
-    /// The server that an earlier agent started is stopped. The bootstrap race then decides whether
-    /// this member resumes or clones.
-    private static @Nullable Decision stopBootstrap(Deliberation d, ClusterView view) {
+    /// Stops the server that a previous agent started. The bootstrap race then decides whether this
+    /// member resumes or clones.
+    private static @Nullable Decision stopBootstrap(DecisionContext d, ClusterView view) {
         if (!isUnfinishedBootstrap(d.seen, view) || !d.seen.postgres().isUp() || d.paused()) {
             return null;
         }
         return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, IdentityRules.STOP);
     }
 
-    private static Decision replaceHalfRewound(Deliberation d, ClusterView view) {
+    private static Decision replaceHalfRewound(DecisionContext d, ClusterView view) {
         if (d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START)) {
             return d.release(Rule.RELEASE_CANNOT_START, null);
         }
         Upstream source = Upstreams.authority(d, view, view.leaderName());
         boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
         if (available && !d.paused() && Alarm.mayCloneAfterFailure(d.seen)) {
-            return RewindRules.copyAnew(
+            return RewindRules.reinitialize(
                     d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
         }
         return d.holdFor(Duration.ofSeconds(1), Rule.HALF_REWOUND);

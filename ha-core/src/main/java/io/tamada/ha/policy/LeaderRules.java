@@ -16,15 +16,15 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// We hold the lease and a server runs: be the primary, keep the others in order, hand over, step
-/// down.
+/// Rules for the lease holder with a running server: promote, maintain the cluster state, switch
+/// over or step down.
 final class LeaderRules {
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration PROMOTE_LIMIT = Duration.ofSeconds(60);
 
-    /// After so many attempts somebody else is to have the lease. The server is stopped first,
-    /// since one that was told to promote may still do so.
+    /// After this many failed attempts the lease is released. The server is stopped first, because
+    /// it may still complete a requested promotion.
     private static final int PROMOTIONS_MAX = 3;
 
     static final PostgresTask STOP_IMMEDIATELY =
@@ -39,7 +39,7 @@ final class LeaderRules {
     private final SwitchoverRules switchover = new SwitchoverRules();
     private final SyncRules sync = new SyncRules();
 
-    @Nullable Decision decide(Deliberation d, Situation.Leading s) {
+    @Nullable Decision decide(DecisionContext d, Situation.Leading s) {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary p ->
                     d.standbyCluster() && !d.paused() ? demoteCluster(d) : primary(d, s, p);
@@ -55,7 +55,7 @@ final class LeaderRules {
     // ---- primary
 
     private @Nullable Decision primary(
-            Deliberation d, Situation.Leading s, LocalPostgres.Primary p) {
+            DecisionContext d, Situation.Leading s, LocalPostgres.Primary p) {
         d.memory.steppingDown = null;
         Decision guard = guarded(d);
         if (guard != null) {
@@ -65,9 +65,9 @@ final class LeaderRules {
         return storage != null ? storage : switchover.decide(d, s.view(), p.position());
     }
 
-    /// The guard is told before a server is made a primary or started as one. Where a watchdog is
-    /// required, nobody is primary without it.
-    static @Nullable Decision guarded(Deliberation d) {
+    /// Activates fencing before a server is promoted or started as a primary. If a watchdog is
+    /// required, the server never runs as a primary without it.
+    static @Nullable Decision guarded(DecisionContext d) {
         if (d.paused()) {
             return d.notYet(Rule.GUARD_OFF_IN_PAUSE)
                     ? d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
@@ -85,14 +85,15 @@ final class LeaderRules {
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
     }
 
-    static Decision stepDown(Deliberation d, SteppingDown.Why why, Rule rule, Object... details) {
+    static Decision stepDown(
+            DecisionContext d, SteppingDown.Why why, Rule rule, Object... details) {
         d.memory.steppingDown = new SteppingDown(why, null, d.seen.now(), null);
         d.memory.rewind = new RewindState.Check();
         return d.begin(rule, STOP_IMMEDIATELY, details);
     }
 
-    /// The cluster was told to follow another one.
-    private static Decision demoteCluster(Deliberation d) {
+    /// The cluster was reconfigured as a standby cluster.
+    private static Decision demoteCluster(DecisionContext d) {
         d.memory.rewind = new RewindState.Check();
         return d.begin(
                 Rule.DEMOTE_CLUSTER,
@@ -106,7 +107,7 @@ final class LeaderRules {
     // ---- standby
 
     private @Nullable Decision standby(
-            Deliberation d, Situation.Leading s, LocalPostgres.Standby standby) {
+            DecisionContext d, Situation.Leading s, LocalPostgres.Standby standby) {
         if (d.standbyCluster()) {
             return standbyLeader(d, s, standby);
         }
@@ -157,17 +158,17 @@ final class LeaderRules {
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(s.lease(), PROMOTE_LIMIT));
     }
 
-    /// After an earlier attempt the server may have the order to promote, so `/sync` stays as it
-    /// is.
-    private static Decision giveUp(Deliberation d, ClusterView view, String problem) {
+    /// After an earlier attempt the server may have a pending promotion request, so `/sync` is not
+    /// restored.
+    private static Decision giveUp(DecisionContext d, ClusterView view, String problem) {
         Decision restore =
                 d.memory.failedPromotions == 1 ? StalledPromotion.restoreSyncKey(d, view) : null;
         return restore != null ? restore : d.release(Rule.PRE_PROMOTE_FAILED, null, problem);
     }
 
-    /// Leads a cluster that follows another: streams from the remote source.
+    /// Leads a standby cluster by streaming from the remote source.
     private @Nullable Decision standbyLeader(
-            Deliberation d, Situation.Leading s, LocalPostgres.Standby standby) {
+            DecisionContext d, Situation.Leading s, LocalPostgres.Standby standby) {
         StarvedStandby.repair(d, s.view(), null);
         Upstream wanted = d.upstream(s.view(), d.me());
         if (!wanted.equals(standby.upstream()) || !d.memory.isStandbyLeader) {
@@ -183,15 +184,15 @@ final class LeaderRules {
                         new PostgresTask.Restart(wanted, d.startTimeout()));
             }
         }
-        // Data that nothing here mends is best left to another leader: so a request comes first.
+        // Handle a switchover first: data that cannot be repaired here needs another leader.
         Decision request = switchover.decide(d, s.view(), standby.position());
         return request != null ? request : RewindRules.decide(d, s.view(), null);
     }
 
-    // ---- not there yet
+    // ---- starting or unresponsive
 
     private Decision starting(
-            Deliberation d, Situation.Leading s, LocalPostgres.Starting starting) {
+            DecisionContext d, Situation.Leading s, LocalPostgres.Starting starting) {
         Decision storage = StorageRules.handOver(d, s.view(), s.view().status().optime());
         if (storage != null) {
             return storage;
@@ -200,7 +201,7 @@ final class LeaderRules {
                 d.memory.startTimeout != null
                         ? d.memory.startTimeout
                         : d.seen.settings().primaryStartTimeout();
-        // The timeout of a restart is the operator's word; else only the time without progress
+        // The timeout of a restart request is absolute. Otherwise only time without progress
         // counts.
         Duration left =
                 limit.minus(
@@ -220,7 +221,7 @@ final class LeaderRules {
     }
 
     private Decision unresponsive(
-            Deliberation d, Situation.Leading s, LocalPostgres.Unresponsive u) {
+            DecisionContext d, Situation.Leading s, LocalPostgres.Unresponsive u) {
         Decision storage = StorageRules.handOver(d, s.view(), s.view().status().optime());
         if (storage != null) {
             return storage;
@@ -234,16 +235,16 @@ final class LeaderRules {
         if (first == null) {
             first = switchover.decide(d, s.view(), s.view().status().optime());
         }
-        // Every look is a login, which the server logs when it refuses it.
+        // Every probe is a login attempt, and the server logs each rejected one.
         Duration pause =
                 ConnectionRules.mayNeedOtherSettings(d.seen)
-                        ? Deliberation.shorter(LOGIN_AGAIN, d.loopWait())
+                        ? DecisionContext.shorter(LOGIN_AGAIN, d.loopWait())
                         : SOON;
         return first != null ? first : d.holdFor(pause, Rule.UNRESPONSIVE, u.problem());
     }
 
-    /// @param orRestart what to do when nobody can take over: restart, or go on waiting
-    static Decision failOver(Deliberation d, ClusterView view, Rule rule, boolean orRestart) {
+    /// @param orRestart whether to restart instead of waiting if no member can take over
+    static Decision failOver(DecisionContext d, ClusterView view, Rule rule, boolean orRestart) {
         Lsn last = view.status().optime();
         return switch (SuccessionRules.ask(d, view, null, null, false, last, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -252,16 +253,16 @@ final class LeaderRules {
             case SuccessionRules.Answer.No(String reason) when !orRestart ->
                     d.holdFor(SOON, Rule.NO_SUCCESSOR, reason);
             case SuccessionRules.Answer.No(String reason) -> {
-                d.because("nobody can take over: " + reason);
+                d.because("no member can take over: " + reason);
                 yield ConnectionRules.restart(d);
             }
         };
     }
 
-    // ---- every turn
+    // ---- every cycle
 
-    /// What a leader does in every turn, when nothing else is to be done.
-    Decision routine(Deliberation d, Situation.Leading s) {
+    /// The routine work of a leader in every HA cycle, if no other rule applies.
+    Decision routine(DecisionContext d, Situation.Leading s) {
         ClusterView view = s.view();
         Decision cleared = clearWonRequest(d, view);
         if (cleared != null) {
@@ -275,18 +276,18 @@ final class LeaderRules {
                     new DcsEntry.Config(d.seen.ownConfig()),
                     Precondition.whatever());
         }
-        Decision duty = Duties.ofEverybody(d, view);
+        Decision duty = CommonRules.perform(d, view);
         if (duty != null) {
             return duty;
         }
         if (d.seen.postgres() instanceof LocalPostgres.Primary p) {
             return primaryRoutine(d, view, p);
         }
-        Decision told = LeaderNews.of(d, view);
-        return told != null ? told : d.hold(Rule.LEADS_STANDBY_CLUSTER);
+        Decision publication = LeaderPublishRules.of(d, view);
+        return publication != null ? publication : d.hold(Rule.LEADS_STANDBY_CLUSTER);
     }
 
-    private Decision primaryRoutine(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+    private Decision primaryRoutine(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         if (!p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)) {
             return d.operate(Rule.CHECKPOINT_AFTER_PROMOTE, new PostgresOrder.StartCheckpoint());
         }
@@ -299,17 +300,17 @@ final class LeaderRules {
         if (synchronous != null) {
             return synchronous;
         }
-        Decision told = LeaderNews.of(d, view);
-        if (told != null) {
-            return told;
+        Decision publication = LeaderPublishRules.of(d, view);
+        if (publication != null) {
+            return publication;
         }
-        // While confirmations are awaited the next look comes soon.
+        // Run the next cycle sooner while confirmations are pending.
         boolean unsettled = !p.checkpointed() || !(next instanceof SyncStep.Settled);
         return unsettled ? d.holdFor(Duration.ofSeconds(1), Rule.LEADS) : d.hold(Rule.LEADS);
     }
 
-    /// The request that led to our taking the lease is done. One that was written since is not.
-    static @Nullable Decision clearWonRequest(Deliberation d, ClusterView view) {
+    /// Clears the request under which this member acquired the lease, but not a newer one.
+    static @Nullable Decision clearWonRequest(DecisionContext d, ClusterView view) {
         Revision won = d.memory.wonRequest;
         if (won == null) {
             return null;

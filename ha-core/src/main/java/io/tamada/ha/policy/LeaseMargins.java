@@ -2,30 +2,32 @@ package io.tamada.ha.policy;
 
 import java.time.Duration;
 
-/// How long before the lease's edge what has to begin, so that nothing is writable at the edge.
+/// The safety margins before lease expiry, which ensure that PostgreSQL accepts no writes when the
+/// lease expires.
 public final class LeaseMargins {
 
-    /// An immediate stop with SIGKILL behind it takes less than this.
+    /// The margin for fencing. An immediate shutdown followed by SIGKILL takes less than this.
     public static final Duration GUARD = Duration.ofMillis(500);
 
     private static final long SECOND = 1_000_000_000L;
 
     private LeaseMargins() {}
 
-    /// When the engine begins to stop PostgreSQL by itself: a fifth of the ttl, between one and
-    /// five seconds. Long enough for a fast stop that turns into an immediate one before [#GUARD].
+    /// Returns the margin at which the engine starts to stop PostgreSQL: a fifth of the ttl,
+    /// between one and five seconds. This allows a fast shutdown to escalate to an immediate one
+    /// before [#GUARD].
     public static Duration stop(Duration ttl) {
         return Duration.ofNanos(Math.clamp(ttl.toNanos() / 5, SECOND, 5 * SECOND));
     }
 
-    /// What must be left of a lease to promote under it: the store has answered lately. A promotion
-    /// that is followed by a stop begins a timeline that nobody else may come to know of, and whose
-    /// number the next leader would use again.
+    /// Returns the remaining lease time required for a promotion, which shows that the DCS
+    /// responded recently. A promotion followed by a stop creates a timeline that other members may
+    /// never see, and the next leader would reuse its number.
     public static Duration promotion(Duration ttl) {
         return stop(ttl).multipliedBy(2);
     }
 
-    /// How long the engine's fast stop may take before it turns into an immediate one.
+    /// Returns how long a fast shutdown may take before it escalates to an immediate one.
     public static Duration fastStop(Duration ttl) {
         return stop(ttl).minus(GUARD).dividedBy(2);
     }

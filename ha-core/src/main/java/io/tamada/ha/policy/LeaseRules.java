@@ -5,25 +5,25 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import org.jspecify.annotations.Nullable;
 
-/// The lease as such: what we believe of it, and what the store says.
+/// Rules that reconcile the locally held lease with the leader key in the DCS.
 final class LeaseRules {
 
-    @Nullable Decision decide(Deliberation d, ClusterView view) {
+    @Nullable Decision decide(DecisionContext d, ClusterView view) {
         boolean mine = view.leader().isHeldBy(d.me());
         if (d.seen.lease() != null && !mine) {
-            d.because("the store shows " + holder(view) + " as leader");
+            d.because("the leader in the DCS is " + holder(view));
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
         if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain(d)) {
             LeaseVerification.takes(d);
             return regain(d, view);
         }
-        return d.seen.lease() == null ? null : FailsafeDuty.prove(d, view);
+        return d.seen.lease() == null ? null : FailsafeListRules.prove(d, view);
     }
 
-    /// A primary that runs has led all the time. For others the key says less: a request that
-    /// nobody answered may have been applied long after it was sent.
-    private static @Nullable Decision regain(Deliberation d, ClusterView view) {
+    /// A running primary has been the leader throughout. In other states the key proves less,
+    /// because a request with an unknown result may have been applied long after it was sent.
+    private static @Nullable Decision regain(DecisionContext d, ClusterView view) {
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             return d.acquire(Rule.LEASE_REGAINED, LeaseRequest.Mode.IF_FREE);
         }
@@ -33,14 +33,14 @@ final class LeaseRules {
                 : Votes.forLease(d, view, Rule.LEASE_REGAINED);
     }
 
-    /// The key carries our name from before a restart of the agent, or from a lease whose edge has
-    /// passed here. While we are giving it away it is left to expire.
-    private static boolean mayRegain(Deliberation d) {
+    /// The key has this member's name from before an agent restart, or from a lease that has
+    /// expired locally. It is left to expire while the member steps down.
+    private static boolean mayRegain(DecisionContext d) {
         return d.memory.steppingDown == null
                 && d.seen.memory().bootstrap() == Memory.Bootstrap.NONE;
     }
 
     private static String holder(ClusterView view) {
-        return view.leaderName() == null ? "nobody" : view.leaderName().toString();
+        return view.leaderName() == null ? "none" : view.leaderName().toString();
     }
 }

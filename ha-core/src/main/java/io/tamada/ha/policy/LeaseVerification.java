@@ -12,17 +12,17 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A leader key with this member's name proves only that it led when the key was written: the DCS
-/// may have been restored since. A lease that was taken without an election is checked against the
-/// other members before anything accepts writes under it.
+/// Verifies a lease that was acquired without an election against the other members, before the
+/// server accepts writes under it. A leader key with this member's name proves only that it was the
+/// leader when the key was written; the DCS may have been restored since.
 final class LeaseVerification {
 
     private static final Duration SOON = Duration.ofMillis(200);
 
     private LeaseVerification() {}
 
-    /// Keeps track of whether this member has led without interruption.
-    static void remember(Deliberation d, ClusterView view) {
+    /// Tracks whether this member has been the leader without interruption.
+    static void remember(DecisionContext d, ClusterView view) {
         Memory.Draft m = d.memory;
         boolean leads =
                 d.seen.lease() != null || d.seen.postgres() instanceof LocalPostgres.Primary;
@@ -35,23 +35,23 @@ final class LeaseVerification {
         }
     }
 
-    /// This member is about to take a key without an election.
-    static void takes(Deliberation d) {
+    /// Records that this member is about to acquire the key without an election.
+    static void takes(DecisionContext d) {
         Long trusted = d.memory.leaseTrustedNanos;
-        if (trusted == null || d.longAgo(trusted, d.ttl())) {
+        if (trusted == null || d.hasElapsed(trusted, d.ttl())) {
             d.memory.leaseTrustedNanos = null;
             d.memory.leaseDoubtedNanos = d.seen.now();
         }
     }
 
-    /// It has been compared with the others.
-    static void trust(Deliberation d) {
+    /// Records that the lease has been verified against the other members.
+    static void trust(DecisionContext d) {
         d.memory.leaseTrustedNanos = d.seen.now();
         d.memory.leaseDoubtedNanos = null;
     }
 
-    /// @return null when the lease may be used
-    static @Nullable Decision decide(Deliberation d, ClusterView view) {
+    /// @return null if the lease may be used
+    static @Nullable Decision decide(DecisionContext d, ClusterView view) {
         Long since = d.memory.leaseDoubtedNanos;
         if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
             return null;
@@ -66,7 +66,7 @@ final class LeaseVerification {
             return null;
         }
         if (!primary) {
-            // An earlier agent may have ordered a promotion, which can't be taken back.
+            // A previous agent may have requested a promotion, which cannot be cancelled.
             return postgres.isUp()
                     ? LeaderRules.stepDown(
                             d, SteppingDown.Why.LEASE_LOST, Rule.RELEASE_FOR_ELECTION)
@@ -89,7 +89,7 @@ final class LeaseVerification {
                         .filter(MemberStatus::isRunning)
                         .map(MemberStatus::name)
                         .toList();
-        if (!postgres.isUp() && !slow.isEmpty() && !d.longAgo(since, LivePeers.limit(d))) {
+        if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
         }
         trust(d);
@@ -97,12 +97,16 @@ final class LeaseVerification {
     }
 
     private static @Nullable String objection(
-            Deliberation d, ClusterView view, Collection<Peer> peers) {
+            DecisionContext d, ClusterView view, Collection<Peer> peers) {
         Timeline mine = d.seen.postgres().timeline();
         for (Peer peer : peers) {
             Timeline theirs = timeline(d, view, peer.name());
             if (mine != null && theirs != null && theirs.isAfter(mine)) {
-                return peer.name() + " is on timeline " + theirs + ", mine is " + mine;
+                return peer.name()
+                        + " is on timeline "
+                        + theirs
+                        + ", the local timeline is "
+                        + mine;
             }
             if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
                     && !a.inRecovery()
@@ -113,8 +117,9 @@ final class LeaseVerification {
         return null;
     }
 
-    /// Null for a member that knows that it has diverged.
-    private static @Nullable Timeline timeline(Deliberation d, ClusterView view, MemberName peer) {
+    /// Returns null for a member that reports that it has diverged.
+    private static @Nullable Timeline timeline(
+            DecisionContext d, ClusterView view, MemberName peer) {
         if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
             return a.watchdogFailed() ? null : a.timeline();
         }

@@ -6,12 +6,12 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The agent was asked to end: stop PostgreSQL cleanly, give the lease away, go.
+/// Rules for agent shutdown: stop PostgreSQL cleanly, release the lease and exit.
 final class LeavingRules {
 
     private static final Duration VERY_SOON = Duration.ofMillis(100);
 
-    Decision decide(Deliberation d, Situation.Leaving s) {
+    Decision decide(DecisionContext d, Situation.Leaving s) {
         if (d.paused()) {
             return leaveRunning(d);
         }
@@ -31,23 +31,23 @@ final class LeavingRules {
         return d.said(new Decision.Exit(Rule.LEAVE, 0));
     }
 
-    /// In pause nobody is to notice: the server runs on, and the lease is left to the next agent or
-    /// to time.
-    private static Decision leaveRunning(Deliberation d) {
+    /// In maintenance mode the server keeps running. The next agent takes over the lease, or it
+    /// expires.
+    private static Decision leaveRunning(DecisionContext d) {
         if (d.notYet(Rule.GUARD_OFF_IN_PAUSE)) {
             return d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false));
         }
         return d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
     }
 
-    private static Decision stop(Deliberation d, @Nullable ClusterView view) {
+    private static Decision stop(DecisionContext d, @Nullable ClusterView view) {
         if (view != null && d.seen.lease() == null) {
-            Decision duty = SyncDuty.giveBack(d, view);
+            Decision duty = SyncStandbyRelease.request(d, view);
             if (duty != null) {
                 return duty;
             }
         }
-        // After a stop that succeeded the server was looked at a moment too early.
+        // If the stop succeeded, the probe only ran slightly too early.
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, TaskResult result)
                 && !result.succeeded()
                 && d.notYet(Rule.FENCE_LEAVING)) {
@@ -68,7 +68,7 @@ final class LeavingRules {
     }
 
     private static Decision stopping(
-            Deliberation d, @Nullable ClusterView view, PostgresTask.Stop stop) {
+            DecisionContext d, @Nullable ClusterView view, PostgresTask.Stop stop) {
         if (d.seen.lease() != null && view != null) {
             Decision early = TaskRules.earlyRelease(d, view, stop);
             if (early != null) {

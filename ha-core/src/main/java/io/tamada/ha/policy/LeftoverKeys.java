@@ -7,15 +7,15 @@ import io.tamada.ha.model.ClusterView;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the keys of an earlier incarnation of the cluster before `/initialize` names a new one.
-/// Its timelines, positions and synchronous standbys would otherwise bar the new members from
-/// leading.
+/// Deletes the keys of a previous cluster with the same name before `/initialize` identifies a new
+/// one. Its timelines, positions and synchronous standbys would otherwise exclude the new members
+/// from leadership.
 final class LeftoverKeys {
 
     private LeftoverKeys() {}
 
-    /// @return null when none is left, or one could not be deleted
-    static @Nullable Decision delete(Deliberation d, ClusterView view) {
+    /// @return null if no key is left, or a deletion failed
+    static @Nullable Decision delete(DecisionContext d, ClusterView view) {
         if (!d.notYet(Rule.DELETE_LEFTOVER_KEY) && !d.applied(Rule.DELETE_LEFTOVER_KEY)) {
             return null;
         }

@@ -13,11 +13,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Members that gave no WAL position although their keys show that they are alive. They are asked
-/// again for a bounded time, because one of them may have commits that nobody else has.
+/// Handles members that reported no WAL position although their keys show that they are alive. They
+/// are queried again for a limited time, because one of them may have the only copy of some
+/// commits.
 final class LivePeers {
 
-    /// Three rounds of questions.
+    /// Three rounds of requests.
     private static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
     private static final Set<PostgresState> ABOUT_TO_ANSWER =
@@ -25,17 +26,16 @@ final class LivePeers {
 
     private LivePeers() {}
 
-    static Duration limit(Deliberation d) {
-        return Deliberation.shorter(WAIT_MAX, d.seen.settings().timings().retryTimeout());
+    static Duration limit(DecisionContext d) {
+        return DecisionContext.shorter(WAIT_MAX, d.seen.settings().timings().retryTimeout());
     }
 
-    /// Whom the best of those who answered still waits for. In synchronous mode it has every
-    /// acknowledged commit anyway, unless the keys are in doubt.
+    /// Returns the members that the best responding candidate still waits for. In synchronous mode
+    /// it already has every acknowledged commit, unless the keys are in doubt.
     ///
-    /// @param rivals members on a timeline that the DCS does not know: they get the time for a
-    ///   start
+    /// @param rivals members on a timeline that the DCS does not know; they are given time to start
     static Set<MemberName> awaitedInRace(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             Collection<Peer> peers,
             @Nullable MemberName formerLeader,
@@ -58,16 +58,16 @@ final class LivePeers {
         return awaited;
     }
 
-    /// A standby that was just started shows less WAL than it has. One that may not lead may be a
-    /// delayed one, which would never get further.
-    static boolean hasShownAllWal(Deliberation d, MemberName name) {
+    /// A standby that has just started reports less WAL than it has. One tagged `nofailover` may be
+    /// a delayed standby, which would never catch up.
+    static boolean hasShownAllWal(DecisionContext d, MemberName name) {
         return d.answerOf(name) instanceof PeerAnswer.Answered a
                 && (!a.replaying() || a.tags().noFailover());
     }
 
-    /// The keys of those who were asked in vain.
+    /// Returns the keys of the peers that did not respond.
     static Stream<MemberStatus> unanswered(
-            Deliberation d, ClusterView view, Collection<Peer> peers) {
+            DecisionContext d, ClusterView view, Collection<Peer> peers) {
         return peers.stream()
                 .filter(peer -> !(d.answerOf(peer.name()) instanceof PeerAnswer.Answered))
                 .flatMap(peer -> Stream.ofNullable(view.member(peer.name())));

@@ -17,18 +17,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Permanent logical slots have to be on a standby before it is promoted. A standby can't create
-/// them: they are copied from the leader, which takes a restart.
+/// Copies permanent logical slots to a standby, which needs them before it is promoted. A standby
+/// cannot create them, so they are copied from the leader, which requires a restart.
 final class LogicalSlots {
 
-    /// The longest pause between two copies of a slot that does not stay usable.
+    /// The maximum interval between two copies of a slot that keeps becoming unusable.
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
     private LogicalSlots() {}
 
-    /// @return null when all slots are here, or can't be copied now
+    /// @return null if no slot is missing, or slots cannot be copied now
     static @Nullable Decision copy(
-            Deliberation d, ClusterView view, LocalPostgres.Standby standby) {
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
         MemberStatus leader = primary(d, view);
         if (leader == null
                 || !d.seen.settings().useSlots()
@@ -41,7 +41,7 @@ final class LogicalSlots {
         }
         SlotCopy attempt = attempt(d, missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.slotCopy;
-        if (last != null && !d.longAgo(last.atNanos(), pause(d, attempt))) {
+        if (last != null && !d.hasElapsed(last.atNanos(), pause(d, attempt))) {
             d.because(
                     "logical slots "
                             + missing
@@ -56,9 +56,10 @@ final class LogicalSlots {
                 leader.name());
     }
 
-    private static SlotCopy attempt(Deliberation d, Set<String> missing, Instant postmasterStart) {
+    private static SlotCopy attempt(
+            DecisionContext d, Set<String> missing, Instant postmasterStart) {
         SlotCopy last = d.memory.slotCopy;
-        if (last == null || d.longAgo(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
+        if (last == null || d.hasElapsed(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
             return new SlotCopy(missing, d.seen.now(), postmasterStart, 0);
         }
         Set<String> all = new TreeSet<>(last.slots());
@@ -67,18 +68,18 @@ final class LogicalSlots {
         return new SlotCopy(all, d.seen.now(), postmasterStart, anyNew ? 0 : restarts);
     }
 
-    /// One cycle. Only repeated restarts for the same slots make it longer.
-    private static Duration pause(Deliberation d, SlotCopy attempt) {
+    /// One cycle, increasing with repeated restarts for the same slots.
+    private static Duration pause(DecisionContext d, SlotCopy attempt) {
         long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
-        return Deliberation.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
+        return DecisionContext.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
 
-    /// A copy is as good as the leader's slot only once the leader keeps for this standby what the
-    /// copy needs.
+    /// A copied slot is safe to use only after the leader retains, for this standby, what the copy
+    /// needs.
     ///
-    /// @return null when all copies are, or the leader can't be asked now
+    /// @return null if all copies are safe, or the leader cannot be queried now
     static @Nullable Decision prove(
-            Deliberation d, ClusterView view, LocalPostgres.Standby standby) {
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
         Set<String> unproven = new TreeSet<>();
         standby.server()
                 .slots()
@@ -99,8 +100,8 @@ final class LogicalSlots {
                         unproven);
     }
 
-    /// Somebody else who runs as the primary; null when there is none.
-    private static @Nullable MemberStatus primary(Deliberation d, ClusterView view) {
+    /// Returns the leader if it is another member and runs as a primary; otherwise null.
+    private static @Nullable MemberStatus primary(DecisionContext d, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         boolean runs =
                 leader != null
@@ -111,10 +112,10 @@ final class LogicalSlots {
         return runs ? leader : null;
     }
 
-    /// Slots that the leader has, as it says in `/status`, and this standby has not, or not any
-    /// more in a usable state.
+    /// Returns the slots that the leader lists in `/status` and that are missing or unusable on
+    /// this standby.
     private static Set<String> missing(
-            Deliberation d, ClusterView view, LocalPostgres.Standby standby) {
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
         Set<String> names = new TreeSet<>();
         for (Map.Entry<String, SlotPlan.Wanted> e : SlotPlanner.plan(d, view).wanted().entrySet()) {
             SlotFacts here = standby.server().slots().get(e.getKey());

@@ -13,18 +13,19 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Permanent logical slots that have lost their position: invalidated, or not on this member when
-/// it was promoted. A new slot of that name would make its consumer skip changes without an error.
+/// Handles permanent logical slots that have lost their position, because they were invalidated or
+/// were missing when this member was promoted. Recreating such a slot would make its consumer skip
+/// changes without an error.
 ///
-/// `/status` is the record that a slot has existed. It keeps the name of a lost slot with position
-/// 0, which also keeps standbys from trying to copy it.
+/// `/status` records that a slot has existed. It lists a lost slot with position 0, which also
+/// stops standbys from copying it.
 final class LostSlots {
 
     private static final String OPTION = "recreate_if_lost";
 
     private LostSlots() {}
 
-    /// The lost slots of this primary, which stay as they are until an operator acts.
+    /// Returns the lost slots of this primary, which are left unchanged until an operator acts.
     static Set<String> kept(Observation seen, ClusterView view) {
         Set<String> kept = new TreeSet<>();
         LocalPostgres.Server server = seen.postgres().running();
@@ -60,7 +61,7 @@ final class LostSlots {
 
     /// Adds the logical slots that exist or have existed, but have no position to copy.
     static void mark(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             LocalPostgres.Server server,
             Map<String, Lsn> positions) {
@@ -76,7 +77,7 @@ final class LostSlots {
                 });
     }
 
-    /// @return null when no slot is lost
+    /// @return null if no slot is lost
     static @Nullable String alarm(Observation seen) {
         Set<String> lost =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)

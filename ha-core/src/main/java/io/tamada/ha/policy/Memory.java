@@ -13,75 +13,74 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that must survive a turn. There is no other state in the policy.
+/// The state that the policy carries between HA cycles. The policy has no other state.
 ///
-/// @param bootstrap how far the bootstrap of a new cluster is
-/// @param idleClaim somebody else's claim to make the cluster, when nobody seems to be at it
-/// @param rewind what is known of divergence
-/// @param wasPaused the last turn was paused
-/// @param recovering a start after a failure was begun, and its end not yet looked at
+/// @param bootstrap the phase of the bootstrap of a new cluster
+/// @param idleClaim another member's initialize key, if that bootstrap appears abandoned
+/// @param rewind what is known about divergence
+/// @param wasPaused whether the last cycle ran in maintenance mode
+/// @param recovering whether a start after a failure is in progress or its result has not been
+///   checked
 /// @param startFailedNanos when a start last failed; null for never
-/// @param crashRecoveryTried single-user recovery was tried since the last good start
-/// @param steppingDown set while and after this member gives the lease away
-/// @param failedPromotions how many attempts to promote under this lease failed in a row
-/// @param noRaceUntilNanos keep out of races until then (after a failed pre-promote script); 0 for
-///   never
-/// @param backoffSinceNanos when the race was first seen; null when nobody races
-/// @param wonRequest the revision of the request by which the lease was asked for, until that
-///   request is cleared; null without one
-/// @param lastHealthy the last view that had a leader; its members are asked in a race
-/// @param lastPosition our position one turn ago
-/// @param previousPosition our position two turns ago
-/// @param lastTimeline our timeline when last seen as a standby
-/// @param startTimeout limit of a requested start; null for `primary_start_timeout`
-/// @param scheduledRestart a restart to come
-/// @param sync confirmations of standbys
-/// @param slotsSeen slot name of a member to when it was last seen, elapsed nanoseconds
+/// @param crashRecoveryTried whether single-user recovery was tried since the last successful start
+/// @param steppingDown set while and after this member gives up the lease
+/// @param failedPromotions the number of consecutive failed promotions under this lease
+/// @param noRaceUntilNanos until when this member stays out of leader races, for example after a
+///   failed `pre_promote` script; 0 for never
+/// @param backoffSinceNanos when the current leader race was first observed; null if there is none
+/// @param wonRequest the revision of the request under which the lease was requested, until that
+///   request is cleared; otherwise null
+/// @param lastHealthy the last view that had a leader; its members are queried in a race
+/// @param lastPosition the local WAL position one cycle ago
+/// @param previousPosition the local WAL position two cycles ago
+/// @param lastTimeline the local timeline when the server was last a standby
+/// @param startTimeout the timeout of a requested start; null for `primary_start_timeout`
+/// @param scheduledRestart the pending scheduled restart
+/// @param sync the confirmations of standbys
+/// @param slotsSeen when each member was last seen, by slot name, on the monotonic clock
 /// @param slotCopy the last attempt to copy logical slots; null for none
-/// @param clonedForWalNanos when the data was last copied anew because WAL was missing; null for
+/// @param clonedForWalNanos when the member was last reinitialized because of missing WAL; null for
 ///   never
-/// @param consentUntilNanos the others let us lead until then without the store; 0 for never
-/// @param consentAskedNanos when the others were last asked, from which their consent, or their
-///   votes, count
-/// @param listIsOurs this leader wrote the list of failsafe members under its lease, and so knows
-///   it
-/// @param listInDoubt who else is in lists that were sent and not answered, which may count as
-///   well; null when there are none
-/// @param listWhenAsked the revision of that list by which a new lease was asked for; null when
-///   nothing is to be proved about it
-/// @param generation the lease after whose end our WAL receiver was stopped, so that our position
-///   is final; null else
-/// @param configured the settings that PostgreSQL was last configured with; null before the first
-///   time
-/// @param syncDutyReleasedAtNanos when this standby asked to be relieved; null when it didn't
-/// @param startedWithoutStore this agent started the server as a standby of nobody, since the store
-///   was silent
-/// @param firstTurnNanos when the first turn was: what happened before is forgotten; null before it
-/// @param senders what casts doubt on the WAL senders of this primary
-/// @param dcs what the keys in the DCS are checked against
-/// @param leaseTrustedNanos when this member last won or held a lease that it need not verify; null
-///   when another has led since
-/// @param leaseDoubtedNanos since when it has had a leader key that it found rather than won; null
-///   when that is settled
-/// @param nameTakenNanos since when its member key has belonged to another data directory; null
-///   when it does not
-/// @param waitingSinceNanos since when it has been waiting for something; null while it leads or
-///   follows
-/// @param stoppingSinceNanos since when the server has been shutting down without a task; null when
+/// @param consentUntilNanos when failsafe consent for this member expires; 0 for none
+/// @param consentAskedNanos when consent or votes were last requested; their validity starts then
+/// @param listIsOurs whether this leader wrote the failsafe list under its lease
+/// @param listInDoubt the union of the failsafe lists whose write had an unknown result, and which
+///   may be in effect; null if there are none
+/// @param listWhenAsked the revision of the failsafe list under which a new lease was requested;
+///   null if nothing needs to be verified
+/// @param generation the lease whose end caused the WAL receiver to be stopped, which makes the
+///   position final; otherwise null
+/// @param configured the settings last applied to PostgreSQL; null before the first time
+/// @param syncDutyReleasedAtNanos when this standby requested removal from the synchronous
+///   standbys; null if it has not
+/// @param startedWithoutStore whether this agent started the server as a standby without an
+///   upstream because the DCS was unreachable
+/// @param firstTurnNanos when the first cycle ran, before which nothing is known; null before that
+///   cycle
+/// @param senders evidence that WAL senders of this primary serve other clients
+/// @param dcs the state against which the keys in the DCS are checked
+/// @param leaseTrustedNanos when this member last won or held a lease that needs no verification;
+///   null if another member has been the leader since
+/// @param leaseDoubtedNanos since when it has held a leader key that it did not win in an election;
+///   null once that key is verified
+/// @param nameTakenNanos since when its member key has belonged to another data directory; null if
+///   it does not
+/// @param waitingSinceNanos since when the member has been waiting; null in a steady state
+/// @param stoppingSinceNanos since when the server has been shutting down without a task; null if
 ///   it is not
 /// @param stream whether this standby receives WAL
-/// @param syncBeforeClaim the `/sync` key that this member replaced in order to promote; null once
-///   it has accepted writes
+/// @param syncBeforeClaim the `/sync` key that this member replaced before promotion; null once it
+///   has accepted writes
 /// @param gaveWayNanos when it last gave up a stalled promotion; null for never
-/// @param heartbeat the other leader's last renewal of its lease; null when it publishes none
-/// @param graceUntilNanos this primary may go on until then if its key vanishes, because all other
-///   members wait that long; 0 for never
-/// @param isStandbyLeader the server has been told under this lease that it leads a standby cluster
+/// @param heartbeat the last lease renewal of the other leader; null if it publishes none
+/// @param graceUntilNanos until when this primary may keep running if its key disappears, because
+///   all other members wait that long; 0 for never
+/// @param isStandbyLeader whether the server was configured as the standby leader under this lease
 /// @param walMovedNanos when this standby last received WAL; null for never
-/// @param unsettledSinceNanos since when this standby has not been streaming the leader's timeline;
-///   null while it does
-/// @param abandonedStop why a stop was given up with the server running, until the request for it
-///   is cleared; null otherwise
+/// @param unsettledSinceNanos since when this standby has not been streaming on the leader's
+///   timeline; null while it is
+/// @param abandonedStop why a stop was aborted with the server running, until its request is
+///   cleared; otherwise null
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -135,13 +134,13 @@ public record Memory(
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
         NONE,
-        /// We won the right to; the data directory is being made.
+        /// This member holds the initialize key and is creating the data directory.
         CREATING,
-        /// The server runs or is about to; users and scripts come next.
+        /// The server is running or starting. Roles and scripts come next.
         STARTED,
-        /// All is made; the store has to be told.
+        /// The cluster is complete and must be published in the DCS.
         FINISHED,
-        /// It failed; what is left has to be moved aside.
+        /// The bootstrap failed, and its data must be moved aside.
         FAILED
     }
 
@@ -155,7 +154,7 @@ public record Memory(
         stream = Objects.requireNonNullElse(stream, StreamMemory.NONE);
     }
 
-    /// This memory, with PostgreSQL's configuration to be written again.
+    /// Returns a copy that causes the PostgreSQL configuration to be rewritten.
     public Memory withoutConfiguration() {
         Draft d = edit();
         d.configured = null;
@@ -215,7 +214,7 @@ public record Memory(
         return d;
     }
 
-    /// The memory while one decision is made. Lives only inside [HaPolicy#decide].
+    /// The mutable memory during one decision. It exists only inside [HaPolicy#decide].
     static final class Draft {
         Bootstrap bootstrap = Bootstrap.NONE;
         @Nullable IdleClaim idleClaim;

@@ -9,21 +9,21 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The WAL that this standby needs next is gone: only a new copy of the data helps. It is made
-/// where the operator's options say so, of one member at a time, and never of data that may be
-/// needed.
+/// Rules for a standby whose required WAL has been removed, which only a reinitialization can fix.
+/// It is reinitialized only if the configuration allows it, one member at a time, and never if its
+/// data may be needed.
 final class MissingWalRules {
 
-    /// An archive may still bring what the source has thrown away.
+    /// An archive may still supply WAL that the upstream has removed.
     private static final Duration ARCHIVE = Duration.ofMinutes(10);
 
-    /// When the WAL is gone again so soon, another copy would fare no better.
+    /// If WAL is missing again this soon, another reinitialization would not help.
     private static final Duration AGAIN = Duration.ofHours(1);
 
     private MissingWalRules() {}
 
-    /// @return null when the data stays as it is
-    static @Nullable Decision decide(Deliberation d, ClusterView view, MemberName leader) {
+    /// @return null if the data is kept
+    static @Nullable Decision decide(DecisionContext d, ClusterView view, MemberName leader) {
         MissingWal missing = d.seen.missingWal();
         if (missing == null || d.paused() || !mayClone(d.seen, d.memory.clonedForWalNanos)) {
             return null;
@@ -34,12 +34,12 @@ final class MissingWalRules {
         }
         String obstacle = obstacle(d, view, leader, missing);
         if (obstacle != null) {
-            d.because("not copying the data anew yet: " + obstacle);
+            d.because("postponing reinitialization: " + obstacle);
             return null;
         }
-        String refusal = Recollection.copyFailedNow(d);
+        String refusal = PolicyStateUpdater.copyFailedNow(d);
         if (refusal != null) {
-            d.because("not copying the data anew yet: " + refusal);
+            d.because("postponing reinitialization: " + refusal);
             return null;
         }
         d.memory.clonedForWalNanos = d.seen.now();
@@ -49,56 +49,56 @@ final class MissingWalRules {
                 missing.problem());
     }
 
-    /// Where the operator's options let the data be replaced, and it has not just been.
+    /// Whether the configuration allows replacing the data, and it was not replaced recently.
     ///
-    /// @param clonedNanos when it last was
+    /// @param clonedNanos when it was last replaced
     static boolean mayClone(Observation seen, @Nullable Long clonedNanos) {
         return seen.me().removeDataOnMissingWal()
                 && seen.lease() == null
                 && (clonedNanos == null || seen.now() - clonedNanos >= AGAIN.toNanos());
     }
 
-    /// Data that has diverged may hold what nobody else has, and has rules of its own.
+    /// Diverged data may contain the only copy of some commits, and has its own rules.
     private static @Nullable Decision compared(
-            Deliberation d, ClusterView view, MemberName leader) {
+            DecisionContext d, ClusterView view, MemberName leader) {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
             d.memory.rewind = new RewindState.Check();
         }
         return d.memory.rewind.isPending() ? RewindRules.decide(d, view, leader) : null;
     }
 
-    /// Why the data has to stay for now; null when it may go.
+    /// Returns why the data must be kept for now; null if it may be replaced.
     private static @Nullable String obstacle(
-            Deliberation d, ClusterView view, MemberName leader, MissingWal missing) {
-        Duration patience = missing.archive() ? ARCHIVE : d.ttl();
-        if (missing.elapsed().compareTo(patience) < 0) {
-            return "it gets " + patience.toSeconds() + " s to turn up";
+            DecisionContext d, ClusterView view, MemberName leader, MissingWal missing) {
+        Duration timeout = missing.archive() ? ARCHIVE : d.ttl();
+        if (missing.elapsed().compareTo(timeout) < 0) {
+            return "waiting up to " + timeout.toSeconds() + " s for the WAL to become available";
         }
         if (!(d.memory.rewind instanceof RewindState.NotNeeded)
                 && !(d.memory.rewind instanceof RewindState.Rewound)) {
-            return "whether the leader has all of it is not known";
+            return "it is not known whether the leader has all local commits";
         }
         MemberStatus source = view.member(leader);
         if (source == null || !source.isRunning() || source.connUrl() == null) {
-            return "the leader does not run";
+            return "the leader is not running";
         }
         if (Candidates.syncActive(d, view) && view.sync().value().includes(d.me())) {
-            return "as a synchronous standby this member may be needed";
+            return "this member is a synchronous standby and may be needed";
         }
         return others(d, view);
     }
 
-    /// One member at a time, in the order of their names. Each has told the others that it lacks
-    /// WAL for a ttl before it begins; so those who begin later know of it.
-    private static @Nullable String others(Deliberation d, ClusterView view) {
+    /// Members are reinitialized one at a time, in name order. Each publishes that it lacks WAL for
+    /// one ttl before it starts, so members that start later know about it.
+    private static @Nullable String others(DecisionContext d, ClusterView view) {
         for (MemberStatus other : view.members().values()) {
-            boolean itsTurn =
+            boolean goesFirst =
                     other.lacksWal()
                             && (other.name().compareTo(d.me()) < 0
                                     || other.state().equals(PostgresState.STOPPING.text()));
             if (!other.name().equals(d.me())
-                    && (itsTurn || other.state().equals(PostgresState.CREATING_REPLICA.text()))) {
-                return other.name() + " goes first";
+                    && (goesFirst || other.state().equals(PostgresState.CREATING_REPLICA.text()))) {
+                return other.name() + " is reinitialized first";
             }
         }
         return null;

@@ -15,31 +15,30 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// All that a decision is made from.
+/// The complete input of a decision.
 ///
-/// @param me this member
-/// @param settings the dynamic configuration in force
-/// @param ownConfig what to write to `/config` when it is missing: the last one in force, or that
-///   of the bootstrap
-/// @param store what the store said
-/// @param capabilities what kind of store it is
-/// @param postgres what PostgreSQL is doing
-/// @param lease proof of leadership; null without
-/// @param leaseRefused the store said that the lease is not ours any more
-/// @param task the one long task
-/// @param requests operators waiting for an answer, oldest first
-/// @param watchdogHealthy false when a watchdog is required and can't be had
-/// @param storage what is wrong with the disks under the data; null when nothing is known to be
-/// @param missingWal what a standby needs next and its source hasn't got; null when nothing is
-///   known to be missing
-/// @param data what else is known about the data directory
-/// @param health what else is known about the server
-/// @param ping a primary that goes on without the store, as it last told us; null when none did
-/// @param leaving the agent was asked to end
-/// @param evidence what was asked for and done in this turn
-/// @param memory what earlier turns left
-/// @param now elapsed time, nanoseconds
-/// @param wall wall time
+/// @param me the local member
+/// @param settings the effective dynamic configuration
+/// @param ownConfig the value to write to `/config` if it is missing: the last effective
+///   configuration, or the bootstrap configuration
+/// @param store the result of reading the DCS
+/// @param capabilities the properties of the DCS
+/// @param postgres the state of PostgreSQL
+/// @param lease the leader lease; null if it is not held
+/// @param leaseRefused whether the DCS reported that this member lost the lease
+/// @param task the background task
+/// @param requests the pending operator requests, oldest first
+/// @param watchdogHealthy false if a required watchdog is unavailable
+/// @param storage a fault of the data storage; null if none is known
+/// @param missingWal WAL that a standby needs and its upstream has removed; null if none is known
+/// @param data other properties of the data directory
+/// @param health other properties of the server
+/// @param ping the failsafe consent last given to a primary; null if there is none
+/// @param leaving whether the agent is shutting down
+/// @param evidence the responses and outcomes of this HA cycle
+/// @param memory the state left by previous cycles
+/// @param now the monotonic time in nanoseconds
+/// @param wall the wall-clock time
 public record Observation(
         MemberSettings me,
         ClusterSettings settings,
@@ -70,7 +69,7 @@ public record Observation(
         health = Objects.requireNonNullElse(health, ServerHealth.UNKNOWN);
     }
 
-    /// Without [DataFacts] and [ServerHealth].
+    /// Creates an observation without [DataFacts] and [ServerHealth].
     public Observation(
             MemberSettings me,
             ClusterSettings settings,

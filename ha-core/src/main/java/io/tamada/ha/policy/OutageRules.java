@@ -16,21 +16,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The store is silent: go on while the lease lasts or the others consent, else stop accepting
-/// writes before the edge.
+/// Rules for an unreachable DCS: keep running while the lease or failsafe consent lasts, and
+/// otherwise stop accepting writes before lease expiry.
 final class OutageRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
-    Decision decide(Deliberation d, Situation.StoreSilent s) {
+    Decision decide(DecisionContext d, Situation.StoreSilent s) {
         boolean writable =
                 d.seen.postgres().mayAcceptWrites()
                         || d.seen.task()
                                 instanceof TaskView.Running(PostgresTask.StartPrimary _, _, _)
                         || d.seen.task() instanceof TaskView.Running(PostgresTask.Promote _, _, _);
         if (!writable) {
-            // It was given to a primary, and there is none any more.
+            // Consent applied to a primary, which is no longer running.
             d.memory.consentUntilNanos = 0;
             d.memory.graceUntilNanos = 0;
         }
@@ -51,21 +51,22 @@ final class OutageRules {
                 : stop(d, left, s);
     }
 
-    /// What is left of the lease, or of the others' consent.
-    private static Duration left(Deliberation d) {
+    /// Returns the remaining time of the lease or of failsafe consent.
+    private static Duration left(DecisionContext d) {
         Duration left = d.entitledFor();
         return left == null ? Duration.ofDays(-1) : left;
     }
 
-    private static Decision quiet(Deliberation d, Situation.StoreSilent s) {
+    private static Decision quiet(DecisionContext d, Situation.StoreSilent s) {
         return d.holdFor(SOON, Rule.STORE_SILENT, s.problem());
     }
 
-    /// A stopped server, be it that the store was silent when the machine started or that a primary
-    /// had to stop for that, comes back as a standby of nobody: it can be read, and is ready when
-    /// the store is back. With a lease there is more to be had; and after the agent's start the
-    /// store may only be late: a leader that waits for it goes on as primary.
-    private static @Nullable Decision serveReads(Deliberation d) {
+    /// Starts a stopped server as a standby without an upstream, so that it serves reads and is
+    /// ready when the DCS returns. This applies if the DCS was unreachable at startup, or a primary
+    /// had to stop because of the outage. It does not apply to a lease holder. It also waits one
+    /// ttl after agent startup, because the DCS may only be late, and a leader that waits for it
+    /// remains primary.
+    private static @Nullable Decision serveReads(DecisionContext d) {
         if (d.seen.postgres() instanceof LocalPostgres.Standby
                 && d.memory.steppingDown != null
                 && d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT) {
@@ -75,7 +76,7 @@ final class OutageRules {
         boolean due =
                 d.memory.steppingDown != null
                         ? d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT
-                        : started != null && d.longAgo(started, d.ttl());
+                        : started != null && d.hasElapsed(started, d.ttl());
         return d.seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && !stopped.backupLabel()
                         && d.seen.data().interrupted() == DataFacts.Interrupted.NOTHING
@@ -88,7 +89,7 @@ final class OutageRules {
                 : null;
     }
 
-    private static Decision startAgain(Deliberation d, LocalPostgres.Stopped stopped) {
+    private static Decision startAgain(DecisionContext d, LocalPostgres.Stopped stopped) {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.StartStandby _, var result)
                 && !result.succeeded()) {
             return d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(stopped.lastFailure()));
@@ -101,44 +102,45 @@ final class OutageRules {
 
     // ---- consent
 
-    /// Consent goes on from a lease, or from consent, that still runs: after a gap somebody may
-    /// have begun to take over. One that the store refused is never replaced by consent, nor is
-    /// there one for a promotion: who is asked takes us for a standby. A stop that has begun is not
-    /// taken back.
-    private static boolean mayAsk(Deliberation d, ClusterView last) {
+    /// Consent can only extend a lease or consent that is still valid, because another member may
+    /// have started to take over during a gap. It never replaces a lease that the DCS refused, and
+    /// does not cover a promotion, because the peers consider this member a standby. A stop in
+    /// progress is not cancelled.
+    private static boolean mayAsk(DecisionContext d, ClusterView last) {
         Duration left = d.entitledFor();
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
                 && (d.seen.lease() != null || d.memory.consentUntilNanos != 0)
                 && !(d.seen.postgres() instanceof LocalPostgres.Standby)
-                && !stopsForSilence(d)
+                && !stopsForOutage(d)
                 && left != null
                 && left.isPositive();
     }
 
-    private static boolean stopsForSilence(Deliberation d) {
+    private static boolean stopsForOutage(DecisionContext d) {
         return d.memory.steppingDown != null
                 && d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT;
     }
 
-    /// The others are asked from the first silence on, so that there is time to stop if they
+    /// Requests consent from the first failed DCS call on, which leaves time to stop if the peers
     /// refuse.
-    private static @Nullable Decision consent(Deliberation d, Situation.StoreSilent s) {
+    private static @Nullable Decision consent(DecisionContext d, Situation.StoreSilent s) {
         ClusterView last = d.memory.lastHealthy;
         if (d.seen.settings().failsafe() == FailsafeMode.OFF || last == null || !mayAsk(d, last)) {
             return null;
         }
         FailsafeList known = last.failsafe().value();
         if (!known.includes(d.me()) || !d.memory.listIsOurs) {
-            d.because("failsafe mode: this member is not in the list, or not sure of it");
+            d.because(
+                    "failsafe mode: this member is not in the failsafe list, or the list is not confirmed");
             return null;
         }
-        // While another list may have taken the place of the known one, all in both have to agree.
+        // While another list may have replaced the known one, all members of both must consent.
         FailsafeList doubted = d.memory.listInDoubt;
         FailsafeList list = doubted == null ? known : known.or(doubted);
         boolean majority = doubted == null && known.needsVotes();
         Duration lasts =
-                list.promise() == null ? d.ttl() : Deliberation.shorter(d.ttl(), list.promise());
+                list.promise() == null ? d.ttl() : DecisionContext.shorter(d.ttl(), list.promise());
         Set<Peer> others = others(d, list);
         if (!others.isEmpty() && d.seen.evidence().consents() == null) {
             d.memory.consentAskedNanos = d.seen.now();
@@ -154,23 +156,23 @@ final class OutageRules {
         }
         d.memory.consentUntilNanos = d.memory.consentAskedNanos + lasts.toNanos();
         return d.holdFor(
-                Deliberation.shorter(d.loopWait(), d.ttl().dividedBy(4)),
+                DecisionContext.shorter(d.loopWait(), d.ttl().dividedBy(4)),
                 Rule.LEADS_BY_CONSENT,
                 s.problem());
     }
 
-    private static Set<Peer> others(Deliberation d, FailsafeList list) {
+    private static Set<Peer> others(DecisionContext d, FailsafeList list) {
         return list.members().entrySet().stream()
                 .filter(e -> !e.getKey().equals(d.me()))
                 .map(e -> new Peer(e.getKey(), e.getValue()))
                 .collect(Collectors.toSet());
     }
 
-    /// Answers that came late are not counted: meanwhile a vote that forbade them may have run out.
+    /// Late responses are ignored, because a conflicting vote may have expired in the meantime.
     private static boolean isConsentedTo(
-            Deliberation d, FailsafeList list, Duration lasts, boolean majority) {
-        if (d.longAgo(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
-            d.because("failsafe mode: the answers took too long to come");
+            DecisionContext d, FailsafeList list, Duration lasts, boolean majority) {
+        if (d.hasElapsed(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
+            d.because("failsafe mode: the responses arrived too late");
             return false;
         }
         Map<MemberName, Consent> answers = d.seen.evidence().consents();
@@ -188,7 +190,7 @@ final class OutageRules {
 
     // ---- stopping
 
-    private static Decision stop(Deliberation d, Duration left, Situation.StoreSilent s) {
+    private static Decision stop(DecisionContext d, Duration left, Situation.StoreSilent s) {
         d.memory.rewind = new RewindState.Check();
         if (d.memory.steppingDown == null) {
             d.memory.steppingDown =
@@ -204,7 +206,7 @@ final class OutageRules {
         if (stopping) {
             Duration untilGuard = left.minus(LeaseMargins.GUARD);
             return d.holdFor(
-                    Deliberation.shorter(untilGuard, Duration.ofMillis(200)),
+                    DecisionContext.shorter(untilGuard, Duration.ofMillis(200)),
                     Rule.STOPS_BEFORE_EDGE);
         }
         return d.begin(

@@ -4,7 +4,7 @@ import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.port.OrderResult;
 
-/// What came of the decision before, in the same turn.
+/// The result of an earlier decision in the same HA cycle.
 public sealed interface Outcome {
 
     record OfWrite(WriteResult result) implements Outcome {}
@@ -13,13 +13,15 @@ public sealed interface Outcome {
 
     record OfOrder(OrderResult result) implements Outcome {}
 
-    /// The watchdog is as wanted, or isn't.
+    /// Whether the watchdog reached the requested state.
     record OfGuard(boolean ok) implements Outcome {}
 
-    /// @param certain no postmaster lives any more
+    /// The result of fencing.
+    ///
+    /// @param certain whether it is certain that no postmaster is running
     record OfFence(boolean certain) implements Outcome {}
 
-    /// Nothing whose outcome matters.
+    /// The decision has no relevant result.
     record None() implements Outcome {}
 
     Outcome NONE = new None();

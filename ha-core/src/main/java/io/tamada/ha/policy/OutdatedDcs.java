@@ -19,15 +19,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Recognises a DCS whose keys describe an earlier state of the cluster, as after a restore from a
-/// backup. Its `/sync`, `/history`, `/status` and `/failsafe` then say nothing about who has the
-/// latest commits, and the members have to be compared directly.
+/// Detects a DCS whose keys describe an earlier state of the cluster, as after a restore from a
+/// backup. Its `/sync`, `/history`, `/status` and `/failsafe` keys then do not show which member
+/// has the latest commits, and the members must be compared directly.
 final class OutdatedDcs {
 
     private OutdatedDcs() {}
 
-    /// Notes what this view and this look show. Is called before `lastHealthy` moves on.
-    static void remember(Deliberation d, ClusterView view) {
+    /// Records the state in this view and probe. Must be called before `lastHealthy` is updated.
+    static void remember(DecisionContext d, ClusterView view) {
         DcsMemory known = d.memory.dcs;
         ClusterView before = d.memory.lastHealthy;
         Lsn optime = view.status().optime();
@@ -57,13 +57,13 @@ final class OutdatedDcs {
                 && !stopped.backupLabel();
     }
 
-    static boolean isOutdated(Deliberation d, ClusterView view) {
+    static boolean isOutdated(DecisionContext d, ClusterView view) {
         return !d.standbyCluster() && (lacksMyTimeline(d, view) || hasGoneBack(d, view));
     }
 
-    /// The local history continues that of the DCS. Numbers alone do not show that: a promotion may
-    /// skip some.
-    private static boolean lacksMyTimeline(Deliberation d, ClusterView view) {
+    /// Whether the local history extends the one in the DCS. Timeline numbers alone do not show
+    /// this, because a promotion may skip some.
+    private static boolean lacksMyTimeline(DecisionContext d, ClusterView view) {
         TimelineHistory mine = d.seen.data().history();
         TimelineHistory stored = view.history();
         if (mine == null || mine.isEmpty()) {
@@ -79,15 +79,15 @@ final class OutdatedDcs {
         return one.parent().equals(other.parent()) && one.at().equals(other.at());
     }
 
-    /// The published position has gone back, and `/sync` with it.
-    private static boolean hasGoneBack(Deliberation d, ClusterView view) {
+    /// Whether the published position has moved backwards and `/sync` has changed with it.
+    private static boolean hasGoneBack(DecisionContext d, ClusterView view) {
         DcsMemory known = d.memory.dcs;
         return view.status().optime().isBefore(known.optime())
                 && !view.sync().value().equals(known.sync());
     }
 
-    /// The view without the keys that can't be trusted.
-    static ClusterView trusted(Deliberation d, ClusterView view) {
+    /// Returns the view without the keys that cannot be trusted.
+    static ClusterView trusted(DecisionContext d, ClusterView view) {
         return !isOutdated(d, view)
                 ? view
                 : view.toBuilder()
@@ -98,11 +98,11 @@ final class OutdatedDcs {
                         .build();
     }
 
-    /// Whom a candidate has to hear in place of those keys. The member that wrote the latest
-    /// timeline needs nobody, and neither does one in asynchronous mode.
+    /// Returns the members that a candidate must still hear from when the keys are outdated. This
+    /// is empty for the member that wrote the latest timeline, and in asynchronous mode.
     ///
-    /// @return those who have not shown all their WAL
-    static Set<MemberName> unheard(Deliberation d, ClusterView view, @Nullable Timeline mine) {
+    /// @return the members that have not reported their final WAL position
+    static Set<MemberName> unheard(DecisionContext d, ClusterView view, @Nullable Timeline mine) {
         DcsMemory known = d.memory.dcs;
         boolean promised =
                 d.seen.settings().replication().isSynchronous()
@@ -113,7 +113,7 @@ final class OutdatedDcs {
                 || !(promised || Candidates.isOutOfFailsafe(d, view, d.me()))) {
             return unheard;
         }
-        unheard.addAll(Candidates.everybody(d, view).keySet());
+        unheard.addAll(Candidates.allKnownPeers(d, view).keySet());
         for (SyncState sync : List.of(view.sync().value(), known.sync())) {
             unheard.addAll(sync.standbys());
             Stream.ofNullable(sync.leader()).forEach(unheard::add);
@@ -122,8 +122,8 @@ final class OutdatedDcs {
         return unheard;
     }
 
-    /// The members whose keys show a timeline that this standby or the DCS does not know.
-    static Set<MemberName> rivals(Deliberation d, ClusterView view, int mine) {
+    /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
+    static Set<MemberName> rivals(DecisionContext d, ClusterView view, int mine) {
         int least = isOutdated(d, view) ? mine : mine + 1;
         Set<MemberName> rivals = new TreeSet<>();
         for (MemberStatus member : view.members().values()) {

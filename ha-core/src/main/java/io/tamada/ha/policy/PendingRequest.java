@@ -2,5 +2,5 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.OperatorRequest;
 
-/// An operator's request that waits for an answer.
+/// An operator request that is waiting for a response.
 public record PendingRequest(long id, OperatorRequest request) {}

@@ -5,21 +5,21 @@ import io.tamada.ha.model.SyncState;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Synchronous replication to named standbys.
+/// Plans the steps of priority-based synchronous replication.
 ///
-/// The invariant: a name in `/sync` is in `synchronous_standby_names` and has confirmed. Hence
-/// adding goes setting first, then key; removing goes key first, then setting. A crash between two
-/// steps leaves fewer promotable nodes than protected ones, never more.
+/// Invariant: every name in `/sync` is in `synchronous_standby_names` and has confirmed. A standby
+/// is therefore added to the setting before the key, and removed from the key before the setting.
+/// After a crash between two steps, every promotable member is still synchronous.
 final class PriorityPlanner {
 
     private PriorityPlanner() {}
 
     /// @param me the primary
-    /// @param key what the store holds
-    /// @param running what PostgreSQL runs with
-    /// @param picked who should be synchronous now
-    /// @param confirmed those of them that have confirmed under the running setting
-    /// @param strict commits wait even while nobody is there
+    /// @param key the `/sync` key
+    /// @param running the current `synchronous_standby_names`
+    /// @param picked the standbys that should be synchronous
+    /// @param confirmed those that have confirmed under the current setting
+    /// @param strict whether commits wait even without a standby
     static SyncStep next(
             MemberName me,
             SyncState key,
@@ -49,7 +49,7 @@ final class PriorityPlanner {
         if (!isAlready(running, names)) {
             return new SyncStep.SetNames(names);
         }
-        // A quorum that is left from the other mode would make a candidate wait for votes.
+        // A quorum left over from quorum mode would make a candidate wait for votes.
         if (!confirmed.isEmpty() && (!confirmed.equals(common) || key.quorum() > 0)) {
             return new SyncStep.WriteKey(SyncState.of(me, confirmed, 0));
         }

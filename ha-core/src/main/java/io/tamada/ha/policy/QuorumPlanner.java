@@ -10,21 +10,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Synchronous replication to any few of many: one safe way from what is to what is wanted.
+/// Plans a safe sequence of steps from the current to the desired state of quorum-based synchronous
+/// replication.
 ///
-/// A commit is confirmed by any `numsync` of `sync`; a candidate must hear `quorum` voters besides
-/// itself. With A = voters and the leader that the key names, and B = sync and the primary, it must
-/// hold at every moment that A and B are nested and |A ∪ B| ≤ quorum + numsync + 1, so that whoever
-/// is elected has heard of every confirmed commit. Steps that make one side stricter therefore come
-/// before those that relax the other.
+/// Any `numsync` members of `sync` confirm a commit, and a candidate must reach `quorum` other
+/// voters. Let A be the voters and the leader in the key, and B be `sync` and the primary. At all
+/// times A and B must be nested, and |A ∪ B| ≤ quorum + numsync + 1. This ensures that every
+/// election includes a member with every confirmed commit. Steps that tighten one side therefore
+/// precede steps that relax the other.
 final class QuorumPlanner {
 
     /// @param me the primary
-    /// @param key what the store holds
-    /// @param running what PostgreSQL runs with
-    /// @param active standbys that stream and may be synchronous
-    /// @param confirmed how many of those listed have confirmed under the running setting
-    /// @param wanted how many have to confirm a commit
+    /// @param key the `/sync` key
+    /// @param running the current `synchronous_standby_names`
+    /// @param active the streaming standbys that may be synchronous
+    /// @param confirmed how many listed standbys have confirmed under the current setting
+    /// @param wanted how many standbys must confirm a commit
     record Input(
             MemberName me,
             SyncState key,
@@ -38,11 +39,11 @@ final class QuorumPlanner {
 
         record Names(int number, SortedSet<MemberName> standbys) implements Step {}
 
-        /// Look again before going on.
+        /// Observe again before continuing.
         record Restart() implements Step {}
     }
 
-    /// A step was asked for that would break the invariant.
+    /// A step would violate the invariant.
     private static final class Unsafe extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -75,7 +76,7 @@ final class QuorumPlanner {
         confirmed = in.confirmed();
     }
 
-    /// The steps from here to the wanted state, as far as they can be seen; empty when it is
+    /// Returns the steps toward the desired state, as far as they can be planned; empty if it is
     /// reached.
     static List<Step> plan(Input in) {
         QuorumPlanner planner = new QuorumPlanner(in);
@@ -87,12 +88,12 @@ final class QuorumPlanner {
         return collapsed(planner.steps);
     }
 
-    /// The smallest quorum by which an election among new voters still meets somebody who holds
-    /// every commit from before the setting last changed.
+    /// Returns the smallest quorum with which an election among the new voters still includes a
+    /// member that has every commit from before the last change of the setting.
     ///
-    /// Of the voters and the leader that the key names at most `quorum` lack such a commit; of the
-    /// new voters at most that many, and those who came in addition; and in any case no more than
-    /// have not confirmed.
+    /// At most `quorum` of the voters and the leader in the key lack such a commit. Among the new
+    /// voters, at most that many plus the added ones lack it, and never more than those that have
+    /// not confirmed.
     static int leastQuorum(
             MemberName me,
             SyncState key,
@@ -107,7 +108,8 @@ final class QuorumPlanner {
         return Math.min(unproven.size(), key.quorum() + without(unproven, before).size());
     }
 
-    /// Of two steps of one kind in a row only the later counts; after a restart nothing does.
+    /// Keeps only the last of consecutive steps of the same kind, and drops all steps after a
+    /// restart.
     private static List<Step> collapsed(List<Step> steps) {
         List<Step> result = new ArrayList<>();
         for (Step step : steps) {
@@ -131,7 +133,7 @@ final class QuorumPlanner {
         }
     }
 
-    /// Whether this key and a setting may stand side by side.
+    /// Whether the key and the setting together satisfy the invariant.
     static boolean isSafe(
             MemberName me, SyncState key, int number, SortedSet<MemberName> standbys) {
         return broken(me, key.leader(), key.quorum(), key.standbys(), number, standbys) == null;
@@ -155,7 +157,8 @@ final class QuorumPlanner {
         return a.containsAll(b) || b.containsAll(a) ? null : a + " and " + b + " are not nested";
     }
 
-    /// @param adjust with fewer confirmed than commits wait for, an election has to hear more
+    /// @param adjust whether to raise the quorum if fewer standbys have confirmed than commits wait
+    ///   for
     private void key(int newQuorum, Collection<MemberName> newVoters, boolean adjust) {
         if (confirmed == 0 && voters.isEmpty()) {
             store(0, List.of());
@@ -186,7 +189,7 @@ final class QuorumPlanner {
         }
         boolean reachable = newQuorum == 0 || newQuorum < set.size();
         if (!reachable && set.equals(voters)) {
-            // Nobody has confirmed yet who could be met: the present quorum stays.
+            // Too few standbys have confirmed for a reachable quorum, so keep the current one.
             return;
         }
         require(reachable, "quorum " + newQuorum);
@@ -214,7 +217,7 @@ final class QuorumPlanner {
         }
     }
 
-    // ---- the way
+    // ---- planning
 
     private void resolve() {
         if (!takeOver()) {
@@ -229,7 +232,7 @@ final class QuorumPlanner {
         changeNumber();
     }
 
-    /// @return false when replicas should have a moment to connect first
+    /// @return false if replicas need time to connect first
     private boolean takeOver() {
         try {
             if (me.equals(leader)) {
@@ -251,7 +254,7 @@ final class QuorumPlanner {
         return !common(sync, active).isEmpty();
     }
 
-    /// Completes what was interrupted, until the setting and the key name the same standbys.
+    /// Completes an interrupted transition, until the setting and the key list the same standbys.
     private void finishTransition() {
         if (voters.containsAll(sync) && voters.size() > sync.size()) {
             setIsSmaller();
@@ -292,7 +295,7 @@ final class QuorumPlanner {
                 && !rest.isEmpty()
                 && (voters.isEmpty() || !common(rest, voters).isEmpty())) {
             if (broken(me, leader, quorum, voters, Math.min(numsync, rest.size()), rest) != null) {
-                // Voters among them have to leave the key first.
+                // Those that are voters must be removed from the key first.
                 dead = without(dead, voters);
                 rest = without(sync, dead);
             }

@@ -10,17 +10,17 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// There is data, and no server runs on it: give the lease away, or start, recover, rewind, clone
-/// again.
+/// Rules for a stopped server with data: release the lease, or start, recover, rewind or
+/// reinitialize.
 final class RecoveryRules {
 
-    /// How long the node that stepped down waits for a new leader before it starts without one.
+    /// How long a demoted member waits for a new leader before it starts without one.
     private static final Duration SUCCESSION = Duration.ofSeconds(3);
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
-    Decision decide(Deliberation d, Situation.Down s) {
+    Decision decide(DecisionContext d, Situation.Down s) {
         if (d.paused()) {
             return paused(d, s);
         }
@@ -41,14 +41,14 @@ final class RecoveryRules {
         return d.seen.lease() != null ? leading(d, s) : following(d, s);
     }
 
-    // ---- pause
+    // ---- maintenance mode
 
-    private Decision paused(Deliberation d, Situation.Down s) {
+    private Decision paused(DecisionContext d, Situation.Down s) {
         SteppingDown down = d.memory.steppingDown;
         if (down != null
                 && (down.why() == SteppingDown.Why.SWITCHOVER
                         || down.why() == SteppingDown.Why.FAILOVER)) {
-            // An order like any other, to its end: the server was stopped for it, not by people.
+            // Complete the request. The agent stopped the server for it, not an operator.
             Decision leaving = steppingDown(d, s, down);
             return leaving != null ? leaving : following(d, s);
         }
@@ -67,9 +67,9 @@ final class RecoveryRules {
 
     // ---- stepping down
 
-    /// @return null when that story is over
+    /// @return null when stepping down is complete
     private static @Nullable Decision steppingDown(
-            Deliberation d, Situation.Down s, SteppingDown down) {
+            DecisionContext d, Situation.Down s, SteppingDown down) {
         if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
             if (StalledPromotion.hasEndedRecovery(s.postgres())) {
                 d.memory.steppingDown = null;
@@ -93,16 +93,16 @@ final class RecoveryRules {
         d.memory.rewind = new RewindState.Check();
         long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
         MemberName leader = s.view().leaderName();
-        if ((leader == null || leader.equals(d.me())) && !d.longAgo(since, SUCCESSION)) {
+        if ((leader == null || leader.equals(d.me())) && !d.hasElapsed(since, SUCCESSION)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
         d.memory.steppingDown = null;
         return null;
     }
 
-    // ---- a start that failed
+    // ---- failed start
 
-    private static @Nullable Decision afterFailedStart(Deliberation d, Situation.Down s) {
+    private static @Nullable Decision afterFailedStart(DecisionContext d, Situation.Down s) {
         boolean justFailed =
                 d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)
                         && !result.succeeded()
@@ -128,19 +128,19 @@ final class RecoveryRules {
                         : String.valueOf(s.postgres().lastFailure()));
     }
 
-    /// Whatever wakes us, a start that failed is not repeated at once; and where a rewind has left
-    /// data that may never start again, less often still.
-    private static @Nullable Decision again(Deliberation d, Situation.Down s) {
+    /// Delays the retry of a failed start, whatever woke the loop. The delay is longer after a
+    /// failed rewind, whose data may never start.
+    private static @Nullable Decision again(DecisionContext d, Situation.Down s) {
         Long failed = d.memory.startFailedNanos;
         Duration pause = d.memory.rewind instanceof RewindState.Failed ? d.loopWait() : RETRY;
-        return failed == null || d.longAgo(failed, pause)
+        return failed == null || d.hasElapsed(failed, pause)
                 ? null
                 : d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(s.postgres().lastFailure()));
     }
 
     // ---- holding the lease
 
-    private static Decision leading(Deliberation d, Situation.Down s) {
+    private static Decision leading(DecisionContext d, Situation.Down s) {
         Duration limit = d.seen.settings().primaryStartTimeout();
         ControlData control = s.postgres().control();
         if (limit.isZero()) {
@@ -155,7 +155,7 @@ final class RecoveryRules {
                         && !s.postgres().standbySignal()
                         && control.timeline().value() >= s.view().timeline();
         if (wasPrimary && !limit.isZero() && !d.standbyCluster()) {
-            // It accepts writes as soon as it has recovered, whether anybody looks or not.
+            // It accepts writes as soon as recovery ends, even if the agent is not running.
             Decision unguarded = LeaderRules.guarded(d);
             if (unguarded != null) {
                 return unguarded;
@@ -182,8 +182,8 @@ final class RecoveryRules {
                 new PostgresTask.StartStandby(Upstream.none(), false, d.startTimeout()));
     }
 
-    /// `primary_start_timeout: 0`: whoever is well takes over at once.
-    private static @Nullable Decision handOver(Deliberation d, ClusterView view) {
+    /// With `primary_start_timeout: 0`, a healthy member takes over immediately.
+    private static @Nullable Decision handOver(DecisionContext d, ClusterView view) {
         Lsn last = view.status().optime();
         return switch (SuccessionRules.ask(d, view, null, null, false, last, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -191,9 +191,8 @@ final class RecoveryRules {
                 d.memory.steppingDown =
                         new SteppingDown(
                                 SteppingDown.Why.FAILED_POSTGRES, null, d.seen.now(), d.seen.now());
-                // Single-user recovery would write beyond the fork and force a rewind. It is
-                // skipped unless a standby could replay the new timeline from an archive over these
-                // pages.
+                // Single-user recovery would write past the fork point and force a rewind. Skip it,
+                // unless a standby could replay the new timeline from an archive over these pages.
                 d.memory.crashRecoveryTried = !d.seen.data().readsArchive();
                 yield d.release(Rule.RELEASE_CRASHED, null);
             }
@@ -204,9 +203,9 @@ final class RecoveryRules {
         };
     }
 
-    // ---- somebody else leads, or nobody
+    // ---- without the lease
 
-    private static Decision following(Deliberation d, Situation.Down s) {
+    private static Decision following(DecisionContext d, Situation.Down s) {
         ClusterView view = s.view();
         MemberName leader = view.leaderName();
         Decision repair = repair(d, s, leader);
@@ -214,21 +213,21 @@ final class RecoveryRules {
             return repair;
         }
         d.memory.recovering = true;
-        // What could not be compared is compared when it runs, and streams from nobody before.
+        // If the data could not be compared, start without an upstream and compare it when it runs.
         Upstream wanted = d.upstream(view, leader);
         Upstream upstream = FollowerRules.isUncompared(d, wanted) ? Upstream.none() : wanted;
         return d.begin(
                 Rule.START_STANDBY,
                 new PostgresTask.StartStandby(upstream, false, d.startTimeout()),
-                upstream instanceof Upstream.Member(MemberName name, _) ? name : "nobody");
+                upstream instanceof Upstream.Member(MemberName name, _) ? name : "none");
     }
 
-    /// Data that may have gone another way than its source is compared and rewound before a server
-    /// starts on it: afterwards it may never start again.
+    /// Compares and rewinds data that may have diverged before a server starts on it. After a start
+    /// it might never start again.
     ///
-    /// @param leader null for whoever leads a standby cluster
+    /// @param leader null for the leader of a standby cluster
     private static @Nullable Decision repair(
-            Deliberation d, Situation.Down s, @Nullable MemberName leader) {
+            DecisionContext d, Situation.Down s, @Nullable MemberName leader) {
         if (needsCrashRecovery(d, s, s.postgres().control())) {
             d.memory.crashRecoveryTried = true;
             return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
@@ -241,9 +240,9 @@ final class RecoveryRules {
         return RewindRules.decide(d, s.view(), leader);
     }
 
-    /// A primary that crashed has to be consistent before it can be compared and rewound.
+    /// A crashed primary must be consistent before it can be compared and rewound.
     private static boolean needsCrashRecovery(
-            Deliberation d, Situation.Down s, @Nullable ControlData control) {
+            DecisionContext d, Situation.Down s, @Nullable ControlData control) {
         if (control == null || d.memory.crashRecoveryTried || s.postgres().backupLabel()) {
             return false;
         }

@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What operators ask of this member: restart now or later, reinitialize.
+/// Rules for operator requests to this member: restart, scheduled restart and reinitialize.
 final class RequestRules {
 
     private static final Pattern VERSION = Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}");
 
-    @Nullable Decision decide(Deliberation d, ClusterView view) {
+    @Nullable Decision decide(DecisionContext d, ClusterView view) {
         for (PendingRequest pending : d.seen.requests()) {
             Decision decision = answer(d, view, pending);
             if (decision != null) {
@@ -29,13 +29,13 @@ final class RequestRules {
         }
         Decision planned = scheduledRestart(d, view);
         if (planned == null) {
-            // Whatever was to stop this standby is done, or will not be: its duty is its own again.
+            // No stop is pending any more, so this standby may be synchronous again.
             d.memory.syncDutyReleasedAtNanos = null;
         }
         return planned;
     }
 
-    private @Nullable Decision answer(Deliberation d, ClusterView view, PendingRequest pending) {
+    private @Nullable Decision answer(DecisionContext d, ClusterView view, PendingRequest pending) {
         return switch (pending.request()) {
             case OperatorRequest.Restart(RestartFilter filter) ->
                     restart(d, view, filter, pending.id());
@@ -49,7 +49,7 @@ final class RequestRules {
     // ---- restart
 
     private @Nullable Decision restart(
-            Deliberation d, ClusterView view, RestartFilter filter, long id) {
+            DecisionContext d, ClusterView view, RestartFilter filter, long id) {
         if (filter.belowVersion() != null && versionNumber(filter.belowVersion()) < 0) {
             return refuse(
                     d,
@@ -62,42 +62,42 @@ final class RequestRules {
             String obstacle =
                     filter.isUnconditional()
                             ? obstacle(d, view)
-                            : "PostgreSQL doesn't answer, so that nobody can tell whether the conditions hold";
+                            : "cannot check the restart conditions: PostgreSQL is not responding";
             if (obstacle != null) {
                 return refuse(d, id, Reason.FAILED, obstacle);
             }
         } else if (!matches(d, server, filter)) {
             return refuse(d, id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
         }
-        Decision duty = d.seen.lease() == null ? SyncDuty.giveBack(d, view) : null;
+        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
         return duty != null ? duty : begin(d, filter, id);
     }
 
-    /// Why a server that doesn't answer can't be restarted; null when it can, in the role that it
-    /// has.
-    private static @Nullable String obstacle(Deliberation d, ClusterView view) {
+    /// Returns why a server that does not respond cannot be restarted in its current role; null if
+    /// it can.
+    private static @Nullable String obstacle(DecisionContext d, ClusterView view) {
         boolean mayBecomePrimary = d.seen.lease() != null || (d.paused() && view.isLeaderless());
         return switch (d.seen.postgres()) {
-            case LocalPostgres.NoData _ -> "there is no data to start PostgreSQL with";
+            case LocalPostgres.NoData _ -> "cannot start PostgreSQL: there is no data";
             case LocalPostgres.Stopping _ -> "PostgreSQL is stopping";
             case LocalPostgres.Stopped _ when !d.paused() ->
-                    "PostgreSQL is down, and will be started as soon as it can be";
+                    "PostgreSQL is down, and the agent will start it as soon as possible";
             case LocalPostgres.Stopped s when !s.standbySignal() && !mayBecomePrimary ->
                     "PostgreSQL is down, and would start as a second primary";
             case LocalPostgres p when p.mayAcceptWrites() && !mayBecomePrimary ->
-                    "PostgreSQL doesn't answer, and would start as a second primary";
+                    "PostgreSQL is not responding, and would start as a second primary";
             default -> null;
         };
     }
 
-    private static Decision begin(Deliberation d, RestartFilter filter, @Nullable Long id) {
+    private static Decision begin(DecisionContext d, RestartFilter filter, @Nullable Long id) {
         d.memory.startTimeout = filter.timeout();
         d.memory.recovering = true;
         PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
         return d.said(new Decision.Begin(Rule.RESTART, restart, id));
     }
 
-    static boolean matches(Deliberation d, LocalPostgres.Server server, RestartFilter filter) {
+    static boolean matches(DecisionContext d, LocalPostgres.Server server, RestartFilter filter) {
         if (filter.role() != null && filter.role() != role(d)) {
             return false;
         }
@@ -108,14 +108,14 @@ final class RequestRules {
         return !filter.onlyPending() || server.pendingRestart().isPending();
     }
 
-    private static MemberRole role(Deliberation d) {
+    private static MemberRole role(DecisionContext d) {
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             return MemberRole.PRIMARY;
         }
         return d.seen.lease() != null ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
     }
 
-    /// `15.4` is 150004, `9.6.24` is 90624; -1 for what is no version.
+    /// Converts `15.4` to 150004 and `9.6.24` to 90624; returns -1 for an invalid version.
     static int versionNumber(String version) {
         if (!VERSION.matcher(version).matches()) {
             return -1;
@@ -127,10 +127,10 @@ final class RequestRules {
         return major >= 10 ? major * 10_000 + second : major * 10_000 + second * 100 + third;
     }
 
-    // ---- restart at a given time
+    // ---- scheduled restart
 
     private static Decision schedule(
-            Deliberation d, OperatorRequest.ScheduleRestart schedule, long id) {
+            DecisionContext d, OperatorRequest.ScheduleRestart schedule, long id) {
         if (d.paused()) {
             return refuse(d, id, Reason.PAUSED, "Can't schedule restart in the paused state");
         }
@@ -146,7 +146,7 @@ final class RequestRules {
         return done(d, id);
     }
 
-    private static Decision cancelSchedule(Deliberation d, long id) {
+    private static Decision cancelSchedule(DecisionContext d, long id) {
         if (d.memory.scheduledRestart == null) {
             return refuse(d, id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
         }
@@ -154,14 +154,14 @@ final class RequestRules {
         return done(d, id);
     }
 
-    private @Nullable Decision scheduledRestart(Deliberation d, ClusterView view) {
+    private @Nullable Decision scheduledRestart(DecisionContext d, ClusterView view) {
         ScheduledRestart planned = d.memory.scheduledRestart;
         LocalPostgres.Server server = d.seen.postgres().running();
         if (planned == null || d.paused() || server == null) {
             return null;
         }
         if (!server.postmasterStart().equals(planned.postmasterStart())) {
-            d.because("the scheduled restart is cancelled: PostgreSQL was restarted meanwhile");
+            d.because("cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
             d.memory.scheduledRestart = null;
             return null;
         }
@@ -169,15 +169,17 @@ final class RequestRules {
         if (late.isNegative()) {
             return null;
         }
-        // One that waits to be relieved from synchronous duty has begun in time.
+        // A restart that is waiting for removal from the synchronous standbys started on time.
         boolean begun = d.memory.syncDutyReleasedAtNanos != null;
         if (!begun && late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0) {
             d.because(
-                    "the scheduled restart is dropped: its time " + planned.at() + " is long over");
+                    "discarded the scheduled restart: its time "
+                            + planned.at()
+                            + " is too far in the past");
             d.memory.scheduledRestart = null;
             return null;
         }
-        Decision duty = d.seen.lease() == null ? SyncDuty.giveBack(d, view) : null;
+        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
         if (duty != null) {
             return duty;
         }
@@ -188,7 +190,7 @@ final class RequestRules {
     // ---- reinitialize
 
     private static @Nullable Decision reinitialize(
-            Deliberation d, ClusterView view, boolean fromLeader, long id) {
+            DecisionContext d, ClusterView view, boolean fromLeader, long id) {
         if (d.seen.lease() != null) {
             return refuse(d, id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
         }
@@ -206,7 +208,7 @@ final class RequestRules {
         if (source.isNone()) {
             return refuse(d, id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
         }
-        Decision duty = SyncDuty.giveBack(d, view);
+        Decision duty = SyncStandbyRelease.request(d, view);
         if (duty != null) {
             return duty;
         }
@@ -215,12 +217,12 @@ final class RequestRules {
                         Rule.REINITIALIZE, new PostgresTask.Reinitialize(source, fromLeader), id));
     }
 
-    private static Decision refuse(Deliberation d, long id, Reason reason, String text) {
+    private static Decision refuse(DecisionContext d, long id, Reason reason, String text) {
         return d.said(
                 new Decision.Answer(Rule.REFUSE_REQUEST, id, new Refused(reason, text)), text);
     }
 
-    private static Decision done(Deliberation d, long id) {
+    private static Decision done(DecisionContext d, long id) {
         return d.said(
                 new Decision.Answer(Rule.ACCEPT_REQUEST, id, new OperatorRequest.Outcome.Done()));
     }

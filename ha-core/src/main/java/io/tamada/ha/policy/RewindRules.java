@@ -11,8 +11,8 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The local data may have gone another way than the leader's: compare, then rewind, clone again or
-/// say so.
+/// Rules for local data that may have diverged from the leader: compare, then rewind, reinitialize
+/// or raise an alarm.
 final class RewindRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -21,13 +21,13 @@ final class RewindRules {
 
     private RewindRules() {}
 
-    /// @return null when nothing stands in the way of following
+    /// @return null if the member may follow the leader
     static @Nullable Decision decide(
-            Deliberation d, ClusterView view, @Nullable MemberName leader) {
+            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
         Upstream source = Upstreams.authority(d, view, leader);
         if (source.isNone()) {
             return d.memory.rewind instanceof RewindState.Needed needed && needed.isForGood()
-                    ? stayAway(d, needed.reason())
+                    ? refuseToFollow(d, needed.reason())
                     : null;
         }
         if (d.memory.rewind instanceof RewindState.Check) {
@@ -47,10 +47,11 @@ final class RewindRules {
         };
     }
 
-    private static @Nullable Decision compare(Deliberation d, ClusterView view, Upstream source) {
+    private static @Nullable Decision compare(
+            DecisionContext d, ClusterView view, Upstream source) {
         if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
-            // The other cluster is known by its archive alone: there is nobody to compare with, and
-            // nothing to wait for.
+            // The source cluster is known only by its archive, so there is no server to compare
+            // with or wait for.
             d.memory.rewind = new RewindState.Unsuspected();
             return null;
         }
@@ -72,23 +73,24 @@ final class RewindRules {
                 yield null;
             }
             case Divergence.Undecided(String problem) -> undecided(d, problem);
-            case null -> undecided(d, "no answer");
+            case null -> undecided(d, "no response");
         };
     }
 
-    /// A standby that has started can be compared, and does no harm meanwhile.
-    private static @Nullable Decision undecided(Deliberation d, String problem) {
-        d.because("whether the data has diverged is not known: " + problem);
+    /// The standby may start. It can be compared afterwards, and is harmless until then.
+    private static @Nullable Decision undecided(DecisionContext d, String problem) {
+        d.because("cannot determine whether the data has diverged: " + problem);
         return null;
     }
 
-    /// A stopped server waits for a while, since it would have to be stopped again to be rewound.
-    /// Then it starts without a source: it serves reads, and can take over if the promotion fails.
-    private static @Nullable Decision waitForLeader(Deliberation d) {
-        String problem = "the leader does not run as a primary yet";
-        d.because("whether the data has diverged is not known: " + problem);
+    /// A stopped server waits for a limited time, because a rewind would have to stop it again. It
+    /// then starts without an upstream, so that it serves reads and can take over if the promotion
+    /// fails.
+    private static @Nullable Decision waitForLeader(DecisionContext d) {
+        String problem = "the leader is not running as a primary yet";
+        d.because("cannot determine whether the data has diverged: " + problem);
         Long since = d.memory.waitingSinceNanos;
-        return d.seen.postgres().isUp() || (since != null && d.longAgo(since, PROMOTION))
+        return d.seen.postgres().isUp() || (since != null && d.hasElapsed(since, PROMOTION))
                 ? null
                 : d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, problem);
     }
@@ -102,14 +104,14 @@ final class RewindRules {
     }
 
     private static @Nullable Decision repair(
-            Deliberation d, ClusterView view, Upstream source, RewindState.Needed needed) {
+            DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
         String reason = needed.reason();
         if (Alarm.isOnLaterTimeline(d.seen)) {
             alarm(d);
             return d.hold(Rule.NEWER_TIMELINE_KEPT);
         }
         if (needed.isForGood()) {
-            return twoBranchesOfOneNumber(d, source, reason);
+            return sameNumberedBranch(d, source, reason);
         }
         if (Alarm.canRewind(d.seen)) {
             if (d.seen.task()
@@ -124,38 +126,39 @@ final class RewindRules {
             return d.begin(Rule.REWIND, new PostgresTask.Rewind(source), reason);
         }
         if (Alarm.mayCloneDiverged(d.seen)) {
-            return copyAnew(d, Rule.CLONE_DIVERGED, source, reason);
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
         alarm(d);
         return null;
     }
 
-    /// PostgreSQL compares timelines by number: it would neither rewind nor refuse to stream, and
-    /// spoil the data. So this member must not follow before it was cloned again.
-    private static Decision twoBranchesOfOneNumber(Deliberation d, Upstream source, String reason) {
+    /// PostgreSQL compares timelines by number. It would neither rewind nor refuse to stream, and
+    /// would corrupt the data. This member must therefore be reinitialized before it follows the
+    /// leader.
+    private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
         if (Alarm.mayCloneUnrewindable(d.seen)) {
-            return copyAnew(d, Rule.CLONE_DIVERGED, source, reason);
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
-        return stayAway(d, reason);
+        return refuseToFollow(d, reason);
     }
 
-    private static Decision stayAway(Deliberation d, String reason) {
+    private static Decision refuseToFollow(DecisionContext d, String reason) {
         alarm(d);
         return d.hold(Rule.DIVERGED_FOR_GOOD, reason);
     }
 
     private static @Nullable Decision afterFailure(
-            Deliberation d, Upstream source, String problem) {
+            DecisionContext d, Upstream source, String problem) {
         if (Alarm.mayCloneAfterFailure(d.seen)) {
-            return copyAnew(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
+            return reinitialize(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
         }
         alarm(d);
         return null;
     }
 
-    /// A source that has just refused is asked again in another turn.
-    static Decision copyAnew(Deliberation d, Rule rule, Upstream source, String reason) {
-        String refusal = Recollection.copyFailedNow(d);
+    /// If the source has just refused a copy, the retry waits for a later HA cycle.
+    static Decision reinitialize(DecisionContext d, Rule rule, Upstream source, String reason) {
+        String refusal = PolicyStateUpdater.copyFailedNow(d);
         return refusal == null
                 ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
                 : d.hold(Rule.CLONE_FAILED, refusal);
@@ -166,7 +169,7 @@ final class RewindRules {
         return leader == null || !Boolean.FALSE.equals(leader.checkpointAfterPromote());
     }
 
-    private static void alarm(Deliberation d) {
+    private static void alarm(DecisionContext d) {
         String alarm = Alarm.of(d.seen, d.memory.rewind);
         if (alarm != null) {
             d.because("ALARM: " + alarm);

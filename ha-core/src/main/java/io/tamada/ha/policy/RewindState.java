@@ -1,33 +1,33 @@
 package io.tamada.ha.policy;
 
-/// How far we know whether the local data can follow the leader.
+/// What is known about whether the local data can follow the leader.
 public sealed interface RewindState {
 
-    /// Nothing suggests that it can't.
+    /// There is no sign of divergence.
     record Unsuspected() implements RewindState {}
 
-    /// Something happened after which it has to be compared.
+    /// The data must be compared with the leader.
     record Check() implements RewindState {}
 
-    /// It has diverged.
+    /// The data has diverged.
     record Needed(String reason, boolean rewindable) implements RewindState {}
 
-    /// It was compared and can follow.
+    /// The data was compared and can follow the leader.
     record NotNeeded() implements RewindState {}
 
-    /// `pg_rewind` went well; or in pause, a new copy did.
+    /// `pg_rewind` succeeded, or a reinitialization succeeded in maintenance mode.
     record Rewound() implements RewindState {}
 
-    /// `pg_rewind` failed for good.
+    /// `pg_rewind` failed permanently.
     record Failed(String problem) implements RewindState {}
 
-    /// Something is to be done before the data can stream.
+    /// Whether a comparison or a rewind is required before streaming.
     default boolean isPending() {
         return this instanceof Check || this instanceof Needed;
     }
 
-    /// The data bears the same timeline's number as the cluster's and is another branch: whoever
-    /// compared numbers and positions would take the one for the other.
+    /// Whether the data is on another branch with the same timeline number as the cluster. A
+    /// comparison of timeline numbers and positions cannot detect this.
     default boolean isForGood() {
         return this instanceof Needed(_, boolean rewindable) && !rewindable;
     }

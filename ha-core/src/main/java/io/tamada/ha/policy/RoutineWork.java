@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What goes on while a member waits for the DCS, for a leader, or for its server to let it in:
-/// configuration, replication slots, and the stream of a standby cluster.
+/// Work that continues while a member waits for the DCS, for a leader or for access to its server:
+/// configuration, replication slots and the stream of a standby cluster.
 final class RoutineWork {
 
-    /// A shorter wait is part of a failover, which nothing may delay.
+    /// A shorter wait is part of a failover, which must not be delayed.
     private static final Duration WAIT_MIN = Duration.ofMillis(500);
 
-    /// An election that needs nobody's help is over by then.
+    /// A normal election completes within this time.
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
-    /// An order to PostgreSQL may take this long, and must not delay a demotion.
+    /// An operation on PostgreSQL may take this long, and must not delay a demotion.
     private static final Duration ORDER = Duration.ofSeconds(6);
 
     private static final Set<Rule> CANNOT_LEAD =
@@ -36,8 +36,8 @@ final class RoutineWork {
 
     private RoutineWork() {}
 
-    /// @return null when there is nothing to do but wait
-    static @Nullable Decision during(Deliberation d, Situation situation, Decision.Hold hold) {
+    /// @return null if there is nothing to do but wait
+    static @Nullable Decision during(DecisionContext d, Situation situation, Decision.Hold hold) {
         if (hold.atMost().compareTo(WAIT_MIN) < 0
                 || d.seen.leaving()
                 || d.seen.task() instanceof TaskView.Running
@@ -46,7 +46,7 @@ final class RoutineWork {
             return null;
         }
         if (d.seen.postgres().running() == null) {
-            return ConnectionRules.mayNeedOtherSettings(d.seen) ? Duties.configure(d) : null;
+            return ConnectionRules.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
         }
         if (situation instanceof Situation.StoreSilent && hasTime(d, hold)) {
             return withoutDcs(d);
@@ -56,16 +56,16 @@ final class RoutineWork {
                 : null;
     }
 
-    /// Right after the start the DCS may only be late, and its configuration newer than the local
-    /// copy.
-    private static boolean hasSettings(Deliberation d) {
+    /// Just after startup the DCS may only be late, and its configuration may be newer than the
+    /// local copy.
+    private static boolean hasSettings(DecisionContext d) {
         Long started = d.memory.firstTurnNanos;
         return d.seen.store() instanceof StoreAnswer.Seen
                 || d.memory.lastHealthy != null
-                || (started != null && d.longAgo(started, d.ttl()));
+                || (started != null && d.hasElapsed(started, d.ttl()));
     }
 
-    private static boolean hasTime(Deliberation d, Decision.Hold hold) {
+    private static boolean hasTime(DecisionContext d, Decision.Hold hold) {
         Duration left = d.entitledFor();
         return !d.seen.postgres().mayAcceptWrites()
                 || d.paused()
@@ -73,8 +73,8 @@ final class RoutineWork {
                 || (left != null && left.compareTo(LeaseMargins.stop(d.ttl()).plus(ORDER)) > 0);
     }
 
-    private static @Nullable Decision withoutDcs(Deliberation d) {
-        Decision configure = Duties.configureUntilDone(d);
+    private static @Nullable Decision withoutDcs(DecisionContext d) {
+        Decision configure = CommonRules.configureUntilDone(d);
         ClusterView last = d.memory.lastHealthy;
         if (configure != null || last == null) {
             return configure;
@@ -82,15 +82,15 @@ final class RoutineWork {
         FailsafePromise promise = d.seen.ping();
         Map<MemberName, PeerClient.Consent> answers = d.seen.evidence().consents();
         if (answers != null) {
-            return Duties.advanceSlots(d, FailsafeView.withAnswers(last, answers));
+            return CommonRules.advanceSlots(d, FailsafeView.withAnswers(last, answers));
         }
         return promise != null && promise.untilNanos() - d.seen.now() > 0
-                ? Duties.advanceSlots(d, FailsafeView.withRequest(last, promise.ping()))
+                ? CommonRules.advanceSlots(d, FailsafeView.withRequest(last, promise.ping()))
                 : null;
     }
 
     private static @Nullable Decision withoutLeader(
-            Deliberation d, ClusterView view, Decision.Hold hold) {
+            DecisionContext d, ClusterView view, Decision.Hold hold) {
         if (!ElectionRules.raceLasts(d, ELECTION)) {
             return null;
         }
@@ -104,10 +104,10 @@ final class RoutineWork {
                 return follow;
             }
         }
-        Decision configure = Duties.configureUntilDone(d);
-        // The keys of the others may have expired together with the leader's.
+        Decision configure = CommonRules.configureUntilDone(d);
+        // The keys of other members may have expired together with the leader key.
         return configure != null
                 ? configure
-                : Duties.slots(d, view, !ElectionRules.raceLasts(d, d.ttl()));
+                : CommonRules.slots(d, view, !ElectionRules.raceLasts(d, d.ttl()));
     }
 }

@@ -3,66 +3,66 @@ package io.tamada.ha.policy;
 import io.tamada.ha.model.MemberName;
 import java.util.Locale;
 
-/// Every branch of the policy has a name: the same in log, metric, journal,
-/// `docs/decision-table.md` and tests.
+/// The branches of the policy. Each rule has the same ID in the log, metrics, the journal and
+/// `docs/decision-table.md`.
 ///
-/// The sentence is what operators read. `%s` stands for what only the moment knows.
+/// Each rule has a message for operators, in which `%s` is a placeholder for details. Messages that
+/// match Patroni's must not change, because users alert on them.
 public enum Rule {
 
-    // ---- The lease
-    LEASE_GONE(Topic.THE_LEASE, "the lease is not ours any more: not believing in it"),
+    // ---- Leader lease
+    LEASE_GONE(Topic.THE_LEASE, "lost the leader lease"),
     LEASE_REGAINED(
-            Topic.THE_LEASE,
-            "the leader key carries my name from before: asking for the lease again"),
+            Topic.THE_LEASE, "the leader key still names this member: reacquiring the lease"),
 
     RELEASE_FOR_ELECTION(
             Topic.THE_LEASE,
-            "giving up the leader key: it carried my name, but a standby has to win an election"),
-    SUPERSEDED(Topic.THE_LEASE, "giving up the leader key, which is older than the cluster: %s"),
+            "releasing the leader key: it names this member, but a standby must win an election first"),
+    SUPERSEDED(Topic.THE_LEASE, "releasing the outdated leader key: %s"),
     WAIT_FOR_OWN_KEY(
             Topic.THE_LEASE,
-            "my member key was written from another machine or before a reboot: waiting for it to expire"),
+            "the member key was written from another host or before a reboot: waiting for it to expire"),
     DUPLICATE_NAME(
             Topic.THE_LEASE,
-            "Can't start; there is already a node named '{me}' running: give this member a name of its own"),
+            "Can't start; there is already a node named '{me}' running: give this member a unique name"),
 
-    // ---- Does the data belong to this cluster?
+    // ---- Cluster identity
     DATA_BROKEN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "the data directory is not empty but pg_control can't be read: reinitialize this member"),
+            "the data directory is not empty, but pg_control cannot be read: reinitialize this member"),
     RELEASE_BROKEN_DATA(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "released the leader key: pg_control can't be read"),
+            "released the leader key: pg_control cannot be read"),
     STOP_FOREIGN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "stopping PostgreSQL: its system identifier %s is not the cluster's %s"),
+            "stopping PostgreSQL: its system identifier %s does not match the cluster system identifier %s"),
     FOREIGN_DATA(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "the local system identifier %s is not the cluster's %s: this data belongs to another cluster"),
+            "the local system identifier %s does not match the cluster system identifier %s: this data belongs to another cluster"),
     FOREIGN_LEADER(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "released the leader key: the local system identifier is not the cluster's"),
+            "released the leader key: the local system identifier does not match the cluster"),
     PRIMARY_FIRST(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "the cluster is unknown to the store and this is a standby: start the agent on the primary first"),
+            "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
     DELETE_LEFTOVER_KEY(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "deleting the key /%s of an earlier cluster of this name"),
+            "deleting the key /%s of a previous cluster with this name"),
     CLAIM_CLUSTER(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "telling the store that this cluster has system identifier %s"),
+            "writing the system identifier %s to the initialize key"),
 
-    // ---- Making a cluster, joining a cluster
+    // ---- Bootstrap and replica creation
     RELEASE_WITHOUT_DATA(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
             "released the leader key: the data directory is empty"),
     DATA_UNREADABLE(
-            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "the data directory can't be used: %s"),
+            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "the data directory cannot be used: %s"),
     EMPTY_IN_PAUSE(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "running with empty data directory"),
     WIN_BOOTSTRAP(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap a new cluster"),
     BOOTSTRAP(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "trying to bootstrap a new cluster: the right to is ours"),
+            "trying to bootstrap a new cluster: acquired the initialize key"),
     BOOTSTRAP_STANDBY_LEADER(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap a new standby leader"),
     POST_BOOTSTRAP(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "running post_bootstrap"),
@@ -74,41 +74,45 @@ public enum Rule {
             "waiting for end of recovery after bootstrap"),
     BOOTSTRAP_GUARD(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "activating the configured fencing before the new cluster is announced"),
+            "activating fencing, if configured, before publishing the new cluster"),
     BOOTSTRAP_IDENTITY(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "announcing the system identifier of the new cluster"),
+            "publishing the system identifier of the new cluster"),
     BOOTSTRAP_CONFIG(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
             "publishing the configuration of the new cluster"),
     BOOTSTRAP_LEAD(
-            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "taking the leader key of the new cluster"),
+            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
+            "acquiring the leader key of the new cluster"),
     BOOTSTRAPPED(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "initialized a new cluster"),
     BOOTSTRAP_TELL_AGAIN(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "the new cluster could not be announced; trying again"),
+            "failed to publish the new cluster in the DCS: retrying"),
     BOOTSTRAP_CANCEL(
-            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "bootstrap failed: giving up the right to"),
+            Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
+            "bootstrap failed: removing the initialize key"),
     BOOTSTRAP_DISCARD(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "bootstrap failed: moving what is left of it aside"),
+            "bootstrap failed: moving the data directory aside"),
     BOOTSTRAP_ABANDONED(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER,
-            "nobody is at the bootstrap that was begun: opening the race again"),
+            "the bootstrap was abandoned by its member: removing the initialize key"),
     BOOTSTRAP_FAILED(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "failed to bootstrap the cluster"),
     CLONE(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap from %s"),
     CLONE_WITHOUT_LEADER(
             Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "trying to bootstrap (without leader)"),
-    CLONE_FAILED(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "copying the data failed: %s"),
+    CLONE_FAILED(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "failed to create the replica: %s"),
     WAIT_FOR_BOOTSTRAP(Topic.MAKING_A_CLUSTER_JOINING_A_CLUSTER, "waiting for leader to bootstrap"),
 
     // ---- PostgreSQL is down
     DOWN_IN_PAUSE(Topic.POSTGRESQL_IS_DOWN, "PostgreSQL is not running"),
     RELEASE_DOWN_IN_PAUSE(
             Topic.POSTGRESQL_IS_DOWN, "removed leader lock because postgres is not running"),
-    RELEASE_STEPPING_DOWN(Topic.POSTGRESQL_IS_DOWN, "released the leader key after stopping"),
+    RELEASE_STEPPING_DOWN(
+            Topic.POSTGRESQL_IS_DOWN, "released the leader key after stopping PostgreSQL"),
     WAIT_FOR_SUCCESSOR(
-            Topic.POSTGRESQL_IS_DOWN, "released the leader key; waiting for somebody to take over"),
+            Topic.POSTGRESQL_IS_DOWN,
+            "released the leader key: waiting for another member to take over"),
     RELEASE_CANNOT_START(
             Topic.POSTGRESQL_IS_DOWN,
             "removed leader key after trying and failing to start postgres"),
@@ -116,7 +120,7 @@ public enum Rule {
             Topic.POSTGRESQL_IS_DOWN,
             "released the leader key for an immediate failover after a crash"),
     RELEASE_STORAGE(
-            Topic.POSTGRESQL_IS_DOWN, "released the leader key: no server can run here now: %s"),
+            Topic.POSTGRESQL_IS_DOWN, "released the leader key because of a storage fault: %s"),
     WAIT_FOR_STORAGE(Topic.POSTGRESQL_IS_DOWN, "not starting PostgreSQL: %s"),
     START_FAILED(Topic.POSTGRESQL_IS_DOWN, "failed to start postgres: %s"),
     START_CRASHED_PRIMARY(Topic.POSTGRESQL_IS_DOWN, "starting primary after failure"),
@@ -125,132 +129,142 @@ public enum Rule {
     START_STANDBY_LEADER(
             Topic.POSTGRESQL_IS_DOWN,
             "starting as a standby leader because i had the session lock"),
-    START_STANDBY(Topic.POSTGRESQL_IS_DOWN, "starting as a secondary of %s"),
+    START_STANDBY(Topic.POSTGRESQL_IS_DOWN, "starting as a secondary, upstream: %s"),
     RECOVER_IN_SINGLE_USER_MODE(
             Topic.POSTGRESQL_IS_DOWN, "doing crash recovery in a single user mode"),
 
     // ---- Divergence
     COMPARE_WITH_LEADER(Topic.DIVERGENCE, "comparing timelines with the leader"),
-    DIVERGENCE_UNKNOWN(Topic.DIVERGENCE, "waiting to learn whether the data has diverged: %s"),
+    DIVERGENCE_UNKNOWN(Topic.DIVERGENCE, "waiting to check whether the data has diverged: %s"),
     WAIT_FOR_LEADER_CHECKPOINT(
             Topic.DIVERGENCE, "waiting for the checkpoint of %s before pg_rewind"),
     REWIND(Topic.DIVERGENCE, "running pg_rewind: %s"),
-    REWIND_FAILED(Topic.DIVERGENCE, "pg_rewind failed and is tried again: %s"),
+    REWIND_FAILED(Topic.DIVERGENCE, "pg_rewind failed and will be retried: %s"),
     HALF_REWOUND(
             Topic.DIVERGENCE,
             "not starting PostgreSQL: pg_rewind was interrupted and left the data inconsistent"),
     DIVERGED_FOR_GOOD(
             Topic.DIVERGENCE,
-            "not following: the data has diverged in a way that only a reinitialize mends: %s"),
+            "not following the leader: the data has diverged and must be reinitialized: %s"),
     NEWER_TIMELINE_KEPT(
             Topic.DIVERGENCE,
-            "not following and not rewinding: this data is on a later timeline than the leader"),
+            "not following or rewinding: the local data is on a later timeline than the leader"),
     CLONE_DIVERGED(Topic.DIVERGENCE, "reinitializing due to diverged timelines: %s"),
     CLONE_AFTER_REWIND_FAILED(Topic.DIVERGENCE, "reinitializing because pg_rewind failed: %s"),
 
-    // ---- Nobody leads
-    NOT_READY_FOR_RACE(Topic.NOBODY_LEADS, "nobody leads, and PostgreSQL is not ready for a race"),
+    // ---- Leader race
+    NOT_READY_FOR_RACE(
+            Topic.NOBODY_LEADS,
+            "the cluster has no leader, and PostgreSQL is not ready for the leader race"),
     FENCE_WITHOUT_LEASE(
-            Topic.NOBODY_LEADS, "demoted self: accepting writes without the lease is not allowed"),
+            Topic.NOBODY_LEADS,
+            "demoted self: a primary must not accept writes without the leader lease"),
     FENCE_OLD_TIMELINE(
-            Topic.NOBODY_LEADS, "demoted self: my timeline %s is behind the cluster's %s"),
+            Topic.NOBODY_LEADS,
+            "demoted self: the local timeline %s is behind the cluster timeline %s"),
     RETAKE_LEASE(
-            Topic.NOBODY_LEADS, "nobody leads and this is a running primary: asking for the lease"),
+            Topic.NOBODY_LEADS,
+            "the cluster has no leader and this member is a running primary: acquiring the leader lease"),
     RETAKE_LEASE_AGAIN(
             Topic.NOBODY_LEADS,
-            "the leader key has vanished; the others wait for my lease to run out, so I keep trying to take it back"),
+            "the leader key disappeared: retrying to acquire it while the other members wait for lease expiry"),
     WAIT_FOR_LEASE_END(
             Topic.NOBODY_LEADS,
-            "the leader key has vanished early: waiting until the lease of %s has run out or it has stopped"),
+            "the leader key disappeared early: waiting until the lease of %s expires or that member stops"),
     PRIMARY_WITHOUT_LEASE_IN_PAUSE(Topic.NOBODY_LEADS, "continue to run as primary without lock"),
     RACE_AFTER_FAILED_PROMOTE(
-            Topic.NOBODY_LEADS, "not racing for a while after a failed promotion"),
-    NO_RACE_IN_PAUSE(Topic.NOBODY_LEADS, "no race in pause"),
+            Topic.NOBODY_LEADS, "skipping the leader race after a recent failed promotion"),
+    NO_RACE_IN_PAUSE(Topic.NOBODY_LEADS, "skipping the leader race: the cluster is paused"),
     NOT_ALLOWED_TO_PROMOTE(
             Topic.NOBODY_LEADS, "following a different leader because I am not allowed to promote"),
     NO_RACE_WITHOUT_WATCHDOG(
-            Topic.NOBODY_LEADS, "not racing: a watchdog is required and can't be had"),
-    NO_RACE_WITHOUT_STORAGE(Topic.NOBODY_LEADS, "not racing: %s"),
-    NO_RACE_WHILE_HUNG(Topic.NOBODY_LEADS, "not racing: PostgreSQL accepts no new connections"),
+            Topic.NOBODY_LEADS, "skipping the leader race: the required watchdog is unavailable"),
+    NO_RACE_WITHOUT_STORAGE(Topic.NOBODY_LEADS, "skipping the leader race: %s"),
+    NO_RACE_WHILE_HUNG(
+            Topic.NOBODY_LEADS, "skipping the leader race: PostgreSQL accepts no new connections"),
     NOT_IN_FAILSAFE(
-            Topic.NOBODY_LEADS, "not racing: this member is not in the list of failsafe members"),
+            Topic.NOBODY_LEADS,
+            "skipping the leader race: this member is not in the failsafe list"),
     PROMISE_MAY_RUN(
             Topic.NOBODY_LEADS,
-            "not racing: before it started this member may have let a primary go on without the store"),
-    NOT_SYNCHRONOUS(Topic.NOBODY_LEADS, "not racing: only synchronous members may lead: %s"),
+            "skipping the leader race: this member may have given failsafe consent to a primary before it restarted"),
+    NOT_SYNCHRONOUS(
+            Topic.NOBODY_LEADS,
+            "skipping the leader race: only synchronous standbys may be promoted: %s"),
     RACE_BACKOFF(
             Topic.NOBODY_LEADS,
-            "wal position moved since last heart beat loop: %s s until the race"),
-    STOP_RECEIVER(Topic.NOBODY_LEADS, "stopping the WAL receiver so that positions are final"),
+            "wal position moved since last heart beat loop: %s s until the leader race"),
+    STOP_RECEIVER(Topic.NOBODY_LEADS, "stopping the WAL receiver to make the WAL position final"),
     RECEIVER_STOPS(Topic.NOBODY_LEADS, "waiting for the WAL receiver to stop"),
-    POSITION_IS_FINAL(Topic.NOBODY_LEADS, "the WAL receiver has stopped: this position is final"),
-    ASK_PEERS(Topic.NOBODY_LEADS, "asking %s for their WAL positions"),
-    ASK_CANDIDATE(Topic.NOBODY_LEADS, "asking the requested candidate %s"),
-    CANDIDATE_GOES_FIRST(Topic.NOBODY_LEADS, "leaving the lease to the requested candidate %s"),
-    OTHERS_GO_FIRST(Topic.NOBODY_LEADS, "leaving the lease to another member as was asked for"),
-    ASK_VOTES(Topic.NOBODY_LEADS, "asking %s for their votes"),
+    POSITION_IS_FINAL(
+            Topic.NOBODY_LEADS, "the WAL receiver has stopped: the WAL position is final"),
+    ASK_PEERS(Topic.NOBODY_LEADS, "requesting the WAL positions of %s"),
+    ASK_CANDIDATE(Topic.NOBODY_LEADS, "checking the requested candidate %s"),
+    CANDIDATE_GOES_FIRST(Topic.NOBODY_LEADS, "waiting for the requested candidate %s to take over"),
+    OTHERS_GO_FIRST(Topic.NOBODY_LEADS, "waiting for another member to take over, as requested"),
+    ASK_VOTES(Topic.NOBODY_LEADS, "requesting votes from %s"),
     TOO_FEW_VOTES(
             Topic.NOBODY_LEADS,
-            "not taking over without the votes of %s of the %s failsafe members, since a majority may have let a primary go on;"
-                    + " if they are lost for good, switch failsafe_mode off and ask for a failover to one that is left"),
+            "not promoting without the votes of %s of the %s failsafe members, because a primary may be running with majority consent; if they are permanently lost, turn failsafe_mode off and request a failover to a remaining member"),
     FAILSAFE_LIST_CHANGED(
             Topic.NOBODY_LEADS,
-            "giving the lease back: the list of failsafe members is not known to be the one it was asked for by"),
-    POSITIONS_NOT_FINAL(Topic.NOBODY_LEADS, "waiting for final WAL positions of the others"),
+            "releasing the leader lease: the failsafe list may have changed since the lease was requested"),
+    POSITIONS_NOT_FINAL(
+            Topic.NOBODY_LEADS, "waiting for the final WAL positions of the other members"),
     WAIT_FOR_LIVE_PEERS(
             Topic.NOBODY_LEADS, "waiting for the WAL position of %s, which may be ahead"),
     DCS_OUTDATED(
             Topic.NOBODY_LEADS,
-            "not promoting: the DCS is older than the data, and %s may have commits that I lack;"
-                    + " start them, or accept the loss with tamadactl failover"),
-    WIN_RACE(Topic.NOBODY_LEADS, "asking for the lease as the healthiest member"),
-    LOST_RACE(Topic.NOBODY_LEADS, "did not get the lease; looking who did"),
+            "not promoting: the DCS is older than the data, and %s may have commits that this member lacks; start them, or accept the data loss with tamadactl failover"),
+    WIN_RACE(Topic.NOBODY_LEADS, "acquiring the leader lease as the healthiest member"),
+    LOST_RACE(Topic.NOBODY_LEADS, "failed to acquire the leader lease: checking for a new leader"),
     NOT_THE_HEALTHIEST(
             Topic.NOBODY_LEADS,
             "following a different leader because i am not the healthiest node: %s"),
 
-    // ---- Leading
-    GUARD(Topic.LEADING, "activating the configured fencing"),
-    GUARD_OFF_IN_PAUSE(Topic.LEADING, "deactivating fencing in pause"),
+    // ---- Leader
+    GUARD(Topic.LEADING, "activating fencing, if configured"),
+    GUARD_OFF_IN_PAUSE(
+            Topic.LEADING, "deactivating fencing, if configured, while the cluster is paused"),
     DEMOTE_WITHOUT_WATCHDOG(Topic.LEADING, "demoting self because watchdog could not be activated"),
     NO_PROMOTION_WITHOUT_WATCHDOG(
             Topic.LEADING, "not promoting self because watchdog could not be activated"),
     LEASE_TOO_SHORT_TO_PROMOTE(
-            Topic.LEADING,
-            "not promoting before the lease is renewed: it lasts another %s ms only"),
+            Topic.LEADING, "postponing promotion until the lease is renewed: it expires in %s ms"),
     PROMOTE(Topic.LEADING, "promoted self to leader by acquiring session lock"),
-    PROMOTE_FAILED(Topic.LEADING, "promotion did not succeed yet: %s"),
+    PROMOTE_FAILED(Topic.LEADING, "promotion failed and will be retried: %s"),
     CANNOT_PROMOTE(
             Topic.LEADING,
-            "promotion failed %s times: stopping PostgreSQL so that another can lead: %s"),
+            "promotion failed %s times: stopping PostgreSQL so that another member can take over: %s"),
     PROMOTION_STALLED(
             Topic.LEADING,
-            "the promotion makes no progress: stopping PostgreSQL so that the next candidate can lead"),
+            "the promotion makes no progress: stopping PostgreSQL so that the next candidate can take over"),
     PRE_PROMOTE_FAILED(Topic.LEADING, "promotion cancelled, releasing the leader key: %s"),
     RELEASE_NOT_PRIMARY_IN_PAUSE(
             Topic.LEADING, "removed leader lock because postgres is not running as primary"),
     LEADER_STOPS(Topic.LEADING, "PostgreSQL is stopping"),
     STILL_STARTING(Topic.LEADING, "PostgreSQL is still starting up, %s seconds until timeout"),
     START_TOO_SLOW(Topic.LEADING, "stopped PostgreSQL because of startup timeout"),
-    UNRESPONSIVE(Topic.LEADING, "PostgreSQL does not answer: %s"),
-    HUNG(Topic.LEADING, "stopped PostgreSQL because it did not answer for too long"),
-    HAND_OVER_STORAGE(Topic.LEADING, "stopping PostgreSQL so that another member can lead: %s"),
-    NO_SUCCESSOR(Topic.LEADING, "a failover would be due, but nobody can take over: %s"),
-    ASK_SUCCESSORS(Topic.LEADING, "asking %s whether they could take over"),
+    UNRESPONSIVE(Topic.LEADING, "PostgreSQL is not responding: %s"),
+    HUNG(Topic.LEADING, "stopped PostgreSQL because it was unresponsive for too long"),
+    HAND_OVER_STORAGE(
+            Topic.LEADING, "stopping PostgreSQL so that another member can take over: %s"),
+    NO_SUCCESSOR(Topic.LEADING, "a failover is needed, but no member can take over: %s"),
+    ASK_SUCCESSORS(Topic.LEADING, "checking whether %s can take over"),
     CLEAR_WON_REQUEST(Topic.LEADING, "clearing the request that led to this promotion"),
-    CLEAR_REQUEST(Topic.LEADING, "clearing the request for a switchover or failover: %s"),
-    HAND_OVER(Topic.LEADING, "switchover: demoting myself in favour of %s"),
+    CLEAR_REQUEST(Topic.LEADING, "clearing the switchover or failover request: %s"),
+    HAND_OVER(Topic.LEADING, "switchover: demoting self in favor of %s"),
     WAIT_FOR_CANDIDATE(
             Topic.LEADING,
-            "stopped for a switchover; keeping the leader key until the successor has all WAL: %s"),
+            "stopped for a switchover: keeping the leader key until the candidate has all WAL: %s"),
     GO_ON_LEADING(
             Topic.LEADING, "the switchover would lose commits: starting as the primary again: %s"),
     DEMOTE_CLUSTER(Topic.LEADING, "demoting to a standby cluster"),
-    RESTORE_CONFIG(Topic.LEADING, "restoring the configuration in the store"),
-    CHECKPOINT_AFTER_PROMOTE(Topic.LEADING, "beginning the checkpoint after promotion"),
+    RESTORE_CONFIG(Topic.LEADING, "restoring the dynamic configuration in the DCS"),
+    CHECKPOINT_AFTER_PROMOTE(Topic.LEADING, "starting the checkpoint after promotion"),
     PUBLISH_HISTORY(Topic.LEADING, "publishing the timeline history"),
     PUBLISH_STATUS(Topic.LEADING, "publishing WAL positions"),
-    PUBLISH_FAILSAFE(Topic.LEADING, "publishing the list of failsafe members"),
+    PUBLISH_FAILSAFE(Topic.LEADING, "publishing the failsafe list"),
     LEADS(Topic.LEADING, "no action. I am ({me}), the leader with the lock"),
     LEADS_STANDBY_CLUSTER(
             Topic.LEADING, "no action. I am ({me}), the standby leader with the lock"),
@@ -262,19 +276,19 @@ public enum Rule {
     SYNC_KEY_VOID(
             Topic.SYNCHRONOUS_REPLICATION, "removing all synchronous standbys from the DCS: %s"),
     SYNC_NAMES(Topic.SYNCHRONOUS_REPLICATION, "setting synchronous_standby_names to '%s'"),
-    SYNC_OFF(Topic.SYNCHRONOUS_REPLICATION, "synchronous replication is off: removing its key"),
+    SYNC_OFF(
+            Topic.SYNCHRONOUS_REPLICATION, "synchronous replication is off: removing the sync key"),
     SYNC_NAMES_OFF(
             Topic.SYNCHRONOUS_REPLICATION,
             "synchronous replication is off: clearing synchronous_standby_names"),
     SYNC_KEY_BEFORE_PROMOTION(
-            Topic.SYNCHRONOUS_REPLICATION,
-            "claiming the synchronous replication key before promotion"),
+            Topic.SYNCHRONOUS_REPLICATION, "updating the sync key before promotion"),
     SYNC_NAMES_BEFORE_PROMOTION(
             Topic.SYNCHRONOUS_REPLICATION,
             "setting synchronous_standby_names to '%s' before promotion"),
     SYNC_NAMES_NOT_SET(
             Topic.SYNCHRONOUS_REPLICATION,
-            "promotion cancelled, releasing the leader key: synchronous_standby_names can't be set: %s"),
+            "promotion cancelled, releasing the leader key: failed to set synchronous_standby_names: %s"),
     SYNC_KEY_RESTORED(
             Topic.SYNCHRONOUS_REPLICATION,
             "restoring the synchronous standbys from before the cancelled promotion"),
@@ -283,41 +297,42 @@ public enum Rule {
             "postponing promotion because synchronous replication state was updated by somebody else"),
     GIVES_BACK_SYNC_DUTY(
             Topic.SYNCHRONOUS_REPLICATION,
-            "asking to be relieved from synchronous duty before stopping"),
+            "requesting removal from the synchronous standbys before stopping"),
 
-    // ---- Following
-    NOT_READY_TO_FOLLOW(Topic.FOLLOWING, "PostgreSQL is not ready to follow yet"),
+    // ---- Replica
+    NOT_READY_TO_FOLLOW(Topic.FOLLOWING, "PostgreSQL is not ready to follow the leader yet"),
     FENCE_STALE_PRIMARY(
-            Topic.FOLLOWING, "demoted self because {me} doesn't have the lock: %s leads"),
-    FOLLOW(Topic.FOLLOWING, "following %s"),
-    FOLLOW_BY_RESTART(Topic.FOLLOWING, "restarting to follow %s"),
+            Topic.FOLLOWING, "demoted self because {me} does not have the lock: the leader is %s"),
+    FOLLOW(Topic.FOLLOWING, "changing the upstream to %s"),
+    FOLLOW_BY_RESTART(Topic.FOLLOWING, "restarting to change the upstream to %s"),
     COPY_LOGICAL_SLOTS(
-            Topic.FOLLOWING, "copying logical slots %s from %s, for which PostgreSQL restarts"),
+            Topic.FOLLOWING, "copying logical slots %s from %s, which restarts PostgreSQL"),
     PROVE_LOGICAL_SLOTS(
-            Topic.FOLLOWING, "asking %s whether it keeps what the copied logical slots %s need"),
+            Topic.FOLLOWING,
+            "checking that %s retains the catalog rows for the copied logical slots %s"),
     CLONE_FOR_MISSING_WAL(Topic.FOLLOWING, "reinitializing because WAL is missing: %s"),
-    RESUME_REPLAY(Topic.FOLLOWING, "resuming paused replay"),
+    RESUME_REPLAY(Topic.FOLLOWING, "resuming paused WAL replay"),
     FOLLOWS(Topic.FOLLOWING, "no action. I am ({me}), a secondary, and following a leader (%s)"),
     FOLLOWS_STANDBY_LEADER(
             Topic.FOLLOWING,
             "no action. I am ({me}), a secondary, and following a standby leader (%s)"),
 
-    // ---- Every member
+    // ---- All members
     CONFIGURE(Topic.EVERY_MEMBER, "applying the dynamic configuration"),
     RESTART_HUNG(
             Topic.EVERY_MEMBER,
             "restarting PostgreSQL: it accepts no connections and makes no progress"),
     COMPLETE_SHUTDOWN(
             Topic.EVERY_MEMBER,
-            "somebody else has begun a shutdown that does not end: switching to a fast shutdown"),
-    SYNC_SLOTS(Topic.EVERY_MEMBER, "bringing replication slots in line"),
+            "a shutdown started outside the agent is not completing: switching to a fast shutdown"),
+    SYNC_SLOTS(Topic.EVERY_MEMBER, "synchronizing replication slots"),
 
-    // ---- A long task runs
+    // ---- Background tasks
     KEEPS_LEASE_DURING_TASK(Topic.A_LONG_TASK_RUNS, "updated leader lock during %s"),
     TASK_RUNS(Topic.A_LONG_TASK_RUNS, "%s in progress"),
     STOPS_TO_HAND_OVER(
             Topic.A_LONG_TASK_RUNS,
-            "%s in progress: keeping the lock until the shutdown checkpoint has arrived"),
+            "%s in progress: keeping the leader key until a standby has the shutdown checkpoint"),
     RELEASE_EARLY(
             Topic.A_LONG_TASK_RUNS,
             "a standby has the shutdown checkpoint: releasing the leader key"),
@@ -328,69 +343,75 @@ public enum Rule {
             "the copy makes no progress and its source %s has left the cluster: cancelling it"),
     LOST_LEASE_BEFORE_PROMOTE(Topic.A_LONG_TASK_RUNS, "lost leader before promote"),
     FENCE_DURING_TASK(Topic.A_LONG_TASK_RUNS, "lost leader lock during %s: stopping PostgreSQL"),
-    BUSY_WITH_ANOTHER(Topic.A_LONG_TASK_RUNS, "refusing a request while another task runs"),
+    BUSY_WITH_ANOTHER(Topic.A_LONG_TASK_RUNS, "refusing a request while another task is running"),
     CANCEL_FOR_REINITIALIZE(
             Topic.A_LONG_TASK_RUNS, "cancelling the running task for a forced reinitialize"),
 
-    // ---- The store is silent
+    // ---- DCS unreachable
     STORE_SILENT(Topic.THE_STORE_IS_SILENT, "DCS is not accessible: %s"),
     STORE_SILENT_DURING_BOOTSTRAP(
             Topic.THE_STORE_IS_SILENT, "DCS is not accessible during bootstrap: %s"),
     STORE_SILENT_LEASE_LASTS(
-            Topic.THE_STORE_IS_SILENT, "DCS is not accessible; the lease lasts another %s s: %s"),
+            Topic.THE_STORE_IS_SILENT,
+            "DCS is not accessible; the leader lease expires in %s s: %s"),
     ASK_CONSENT(
             Topic.THE_STORE_IS_SILENT,
-            "DCS is not accessible: asking %s for consent to stay primary"),
+            "DCS is not accessible: requesting failsafe consent from %s to remain primary"),
     LEADS_BY_CONSENT(
             Topic.THE_STORE_IS_SILENT,
             "continue to run as a leader because failsafe mode is enabled and enough members consent: %s"),
     STOP_BEFORE_EDGE(
             Topic.THE_STORE_IS_SILENT,
             "demoting self because DCS is not accessible and I was a leader: %s"),
-    STOPS_BEFORE_EDGE(Topic.THE_STORE_IS_SILENT, "stopping before the lease runs out"),
+    STOPS_BEFORE_EDGE(
+            Topic.THE_STORE_IS_SILENT, "stopping PostgreSQL before the leader lease expires"),
     FENCE_AT_EDGE(
             Topic.THE_STORE_IS_SILENT,
-            "stopping PostgreSQL by force before the lease runs out: %s"),
+            "stopping PostgreSQL by force before the leader lease expires: %s"),
     START_READ_ONLY(
             Topic.THE_STORE_IS_SILENT,
-            "starting as a standby of nobody until the DCS is accessible again"),
+            "starting as a standby without an upstream until the DCS is accessible again"),
 
-    // ---- Operators' requests
+    // ---- Operator requests
     RESTART(Topic.OPERATORS_REQUESTS, "restarting PostgreSQL on request"),
     REINITIALIZE(Topic.OPERATORS_REQUESTS, "reinitializing on request"),
     ACCEPT_REQUEST(Topic.OPERATORS_REQUESTS, "request accepted"),
     REFUSE_REQUEST(Topic.OPERATORS_REQUESTS, "request refused: %s"),
 
-    // ---- The agent ends
-    LEAVE_CANCELS_TASK(Topic.THE_AGENT_ENDS, "ending: cancelling %s"),
-    LEAVE_WAITS_FOR_TASK(Topic.THE_AGENT_ENDS, "ending: waiting for %s"),
-    LEAVE_STOPS(Topic.THE_AGENT_ENDS, "ending: stopping PostgreSQL"),
-    LEAVE_HANDS_OVER(Topic.THE_AGENT_ENDS, "ending: stopping PostgreSQL and handing over"),
-    FENCE_LEAVING(Topic.THE_AGENT_ENDS, "ending: stopping PostgreSQL by force"),
-    LEAVE_RELEASES(Topic.THE_AGENT_ENDS, "ending: releasing the leader key"),
-    LEAVE(Topic.THE_AGENT_ENDS, "ending"),
-    LEAVE_RUNNING(Topic.THE_AGENT_ENDS, "ending in pause: PostgreSQL runs on"),
+    // ---- Agent shutdown
+    LEAVE_CANCELS_TASK(Topic.THE_AGENT_ENDS, "shutting down: cancelling %s"),
+    LEAVE_WAITS_FOR_TASK(Topic.THE_AGENT_ENDS, "shutting down: waiting for %s"),
+    LEAVE_STOPS(Topic.THE_AGENT_ENDS, "shutting down: stopping PostgreSQL"),
+    LEAVE_HANDS_OVER(
+            Topic.THE_AGENT_ENDS,
+            "shutting down: stopping PostgreSQL and handing over the leader role"),
+    FENCE_LEAVING(Topic.THE_AGENT_ENDS, "shutting down: stopping PostgreSQL by force"),
+    LEAVE_RELEASES(Topic.THE_AGENT_ENDS, "shutting down: releasing the leader key"),
+    LEAVE(Topic.THE_AGENT_ENDS, "shutting down"),
+    LEAVE_RUNNING(
+            Topic.THE_AGENT_ENDS,
+            "shutting down while the cluster is paused: PostgreSQL keeps running"),
 
-    // ---- A bug
-    NO_PROGRESS(Topic.A_BUG, "too many decisions in one turn: looking anew");
+    // ---- Internal errors
+    NO_PROGRESS(Topic.A_BUG, "too many decisions in one HA cycle: starting a new cycle");
 
-    /// What a rule is about: the sections of the decision table.
+    /// The subject of a rule, and its section in the decision table.
     public enum Topic {
-        THE_LEASE("The lease"),
-        DOES_THE_DATA_BELONG_TO_THIS_CLUSTER("Does the data belong to this cluster?"),
-        MAKING_A_CLUSTER_JOINING_A_CLUSTER("Making a cluster, joining a cluster"),
+        THE_LEASE("Leader lease"),
+        DOES_THE_DATA_BELONG_TO_THIS_CLUSTER("Cluster identity"),
+        MAKING_A_CLUSTER_JOINING_A_CLUSTER("Bootstrap and replica creation"),
         POSTGRESQL_IS_DOWN("PostgreSQL is down"),
         DIVERGENCE("Divergence"),
-        NOBODY_LEADS("Nobody leads"),
-        LEADING("Leading"),
+        NOBODY_LEADS("Leader race"),
+        LEADING("Leader"),
         SYNCHRONOUS_REPLICATION("Synchronous replication"),
-        FOLLOWING("Following"),
-        EVERY_MEMBER("Every member"),
-        A_LONG_TASK_RUNS("A long task runs"),
-        THE_STORE_IS_SILENT("The store is silent"),
-        OPERATORS_REQUESTS("Operators' requests"),
-        THE_AGENT_ENDS("The agent ends"),
-        A_BUG("A bug");
+        FOLLOWING("Replica"),
+        EVERY_MEMBER("All members"),
+        A_LONG_TASK_RUNS("Background tasks"),
+        THE_STORE_IS_SILENT("DCS unreachable"),
+        OPERATORS_REQUESTS("Operator requests"),
+        THE_AGENT_ENDS("Agent shutdown"),
+        A_BUG("Internal errors");
 
         private final String title;
 
@@ -416,12 +437,12 @@ public enum Rule {
         return topic;
     }
 
-    /// The sentence with its gaps.
+    /// Returns the message with its placeholders.
     public String sentence() {
         return sentence;
     }
 
-    /// The sentence, with the gaps filled as far as there is something to fill them with.
+    /// Returns the message with as many placeholders filled as there are details.
     String sentence(MemberName me, Object... details) {
         String text = sentence.replace("{me}", me.value());
         for (Object detail : details) {
@@ -434,7 +455,7 @@ public enum Rule {
         return text;
     }
 
-    /// The name as metrics carry it.
+    /// Returns the rule ID as it appears in logs, metrics and the journal.
     public String label() {
         return label;
     }

@@ -9,41 +9,42 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Our standing, as far as it decides which rules apply. Each case holds just what its rules need.
+/// The state that selects which rules apply. Each case holds only what its rules need.
 ///
-/// The order of the cases is the order in which they are recognised: the first that fits counts.
+/// The cases are checked in declaration order, and the first match applies.
 public sealed interface Situation {
 
-    /// The agent was asked to end.
+    /// The agent is shutting down.
     record Leaving(@Nullable ClusterView view) implements Situation {}
 
-    /// The store did not answer.
+    /// The DCS is unreachable.
     record StoreSilent(String problem) implements Situation {}
 
-    /// A long task runs.
+    /// A background task is running.
     record Busy(ClusterView view, PostgresTask task, Duration elapsed) implements Situation {}
 
-    /// We are making a new cluster.
+    /// This member is bootstrapping a new cluster.
     record Bootstrapping(ClusterView view, Memory.Bootstrap phase) implements Situation {}
 
-    /// There is no data to run on.
+    /// There is no usable data.
     ///
-    /// @param problem why it can't be read; null when it is simply empty
+    /// @param problem why the directory cannot be used; null if it is empty
     record NoData(ClusterView view, @Nullable String problem) implements Situation {}
 
-    /// There is data, but no server runs.
+    /// There is data, but no server is running.
     record Down(ClusterView view, LocalPostgres.Stopped postgres) implements Situation {}
 
-    /// A server runs and we hold the lease: the only case that carries the proof.
+    /// A server is running and this member holds the lease. Only this case carries the lease.
     record Leading(ClusterView view, HeldLease lease) implements Situation {}
 
-    /// A server runs and somebody else leads, in the store's word or by a promise we gave.
+    /// A server is running and another member is the leader, according to the DCS or by this
+    /// member's failsafe consent.
     record Following(ClusterView view, MemberName leader) implements Situation {}
 
-    /// A server runs and nobody leads.
+    /// A server is running and the cluster has no leader.
     record Leaderless(ClusterView view) implements Situation {}
 
-    /// Recognises the situation.
+    /// Classifies an observation.
     static Situation of(Observation seen) {
         ClusterView view = seen.store() instanceof StoreAnswer.Seen(ClusterView v) ? v : null;
         if (seen.leaving()) {
@@ -84,7 +85,8 @@ public sealed interface Situation {
         };
     }
 
-    /// A primary that goes on without the store, and asked us, leads as long as our promise runs.
+    /// A primary that has this member's failsafe consent remains the leader until that consent
+    /// expires.
     private static Situation promised(Observation seen, ClusterView view) {
         FailsafePromise promise = seen.ping();
         if (promise != null && promise.untilNanos() - seen.now() > 0) {

@@ -5,9 +5,10 @@ import java.util.Set;
 
 /// An attempt to copy logical slots from the leader.
 ///
-/// @param slots of this attempt and the recent ones before it
-/// @param postmasterStart of the server then: a copy that was installed has restarted it
-/// @param restarts how many of the recent attempts before it restarted the server
+/// @param slots the slots of this attempt and of recent ones
+/// @param postmasterStart the server's start time at the attempt; installing a copy restarts the
+///   server
+/// @param restarts how many of the recent attempts restarted the server
 public record SlotCopy(Set<String> slots, long atNanos, Instant postmasterStart, int restarts) {
 
     public SlotCopy {

@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which replication slots should exist on this member.
+/// Determines which replication slots should exist on this member.
 final class SlotPlanner {
 
     private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
 
-    /// Citus makes and drops them by itself, while it moves or splits shards.
+    /// Citus creates and drops these slots itself when it moves or splits shards.
     private static final List<SlotDefinition.Matcher> OF_CITUS =
             List.of(
                     new SlotDefinition.Matcher(
@@ -32,11 +32,11 @@ final class SlotPlanner {
 
     private SlotPlanner() {}
 
-    static SlotPlan plan(Deliberation d, ClusterView view) {
+    static SlotPlan plan(DecisionContext d, ClusterView view) {
         Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
         boolean leads = d.seen.lease() != null;
         int version = version(d);
-        // Whoever leads needs all slots, and will until another does.
+        // The leader needs all slots until another member takes over.
         boolean noFailover = !leads && d.seen.me().tags().noFailover();
         boolean keepForAll = version >= 110_000 && !d.seen.settings().memberSlotsTtl().isZero();
         for (MemberStatus member : view.members().values()) {
@@ -46,8 +46,8 @@ final class SlotPlanner {
         }
         if (keepForAll && !noFailover) {
             String own = SlotNames.of(d.me());
-            // A member that is away comes back to the leader: what it needs is kept for it there,
-            // although its slot holds back vacuum.
+            // An absent member reconnects to the leader, so the leader keeps its slot even though
+            // the slot holds back vacuum.
             view.status().retainSlots().stream()
                     .filter(name -> !name.equals(own))
                     .forEach(name ->
@@ -65,24 +65,24 @@ final class SlotPlanner {
         return new SlotPlan(wanted, ignored, d.paused(), clean);
     }
 
-    /// Where slots have been switched off, those that are left would hold back WAL for ever.
-    static SlotPlan noSlots(Deliberation d) {
+    /// If slots are disabled, the remaining ones must be dropped or they would retain WAL forever.
+    static SlotPlan noSlots(DecisionContext d) {
         return new SlotPlan(Map.of(), ignored(d), d.paused(), false);
     }
 
-    private static List<SlotDefinition.Matcher> ignored(Deliberation d) {
+    private static List<SlotDefinition.Matcher> ignored(DecisionContext d) {
         List<SlotDefinition.Matcher> ignored = new ArrayList<>(d.seen.settings().ignoreSlots());
         ignored.addAll(OF_CITUS);
         return ignored;
     }
 
-    private static int version(Deliberation d) {
+    private static int version(DecisionContext d) {
         LocalPostgres.Server server = d.seen.postgres().running();
         return server == null ? 0 : server.version();
     }
 
     private static void memberSlot(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             MemberStatus member,
             boolean leads,
@@ -108,7 +108,7 @@ final class SlotPlanner {
     }
 
     private static void permanent(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             boolean leads,
             int version,
@@ -138,10 +138,13 @@ final class SlotPlanner {
                 });
     }
 
-    /// Only a slot without a position is created. An invalidated one is not wanted: it is dropped
-    /// first, unless [LostSlots] keeps it.
+    /// Only a slot without a position is created. An invalidated slot is left out of the plan, so
+    /// it is dropped first unless [LostSlots] keeps it.
     private static void logicalOnPrimary(
-            Deliberation d, String name, SlotDefinition slot, Map<String, SlotPlan.Wanted> wanted) {
+            DecisionContext d,
+            String name,
+            SlotDefinition slot,
+            Map<String, SlotPlan.Wanted> wanted) {
         LocalPostgres.Server server = d.seen.postgres().running();
         SlotFacts local = server == null ? null : server.slots().get(name);
         if (local == null || !isOfKind(slot, local)) {
@@ -151,8 +154,8 @@ final class SlotPlanner {
         }
     }
 
-    /// My WAL comes from the primary by streaming all the way.
-    private static boolean chainToPrimary(Deliberation d, ClusterView view) {
+    /// Whether every hop between the primary and this member uses streaming.
+    private static boolean chainToPrimary(DecisionContext d, ClusterView view) {
         if (d.seen.me().tags().noStream()) {
             return false;
         }
@@ -171,9 +174,8 @@ final class SlotPlanner {
         return true;
     }
 
-    /// True when nothing would be created, dropped or advanced, so that PostgreSQL need not be
-    /// bothered.
-    static boolean isInLine(SlotPlan plan, Map<String, SlotFacts> slots, boolean standby) {
+    /// Whether the plan would create, drop or advance nothing, so that no SQL is needed.
+    static boolean isSatisfied(SlotPlan plan, Map<String, SlotFacts> slots, boolean standby) {
         if (plan.cleanXmin() && slots.values().stream().anyMatch(s -> s.isLeftover(standby))) {
             return false;
         }

@@ -9,32 +9,33 @@ import io.tamada.ha.model.SyncState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A winner whose promotion makes no progress gives way to the next candidate.
+/// Lets the next candidate take over if the winner's promotion makes no progress.
 final class StalledPromotion {
 
-    /// With the stop and the next election that is less than a minute.
+    /// Together with the stop and the next election, this takes less than a minute.
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
-    /// If the lease comes back this soon, the others have fared no better, and the promotion gets
-    /// its time.
+    /// If the lease returns this soon, the other candidates failed too, so the promotion is not
+    /// interrupted again.
     private static final Duration NOT_AGAIN = Duration.ofMinutes(10);
 
     private StalledPromotion() {}
 
-    /// @return null to go on
-    static @Nullable Decision decide(Deliberation d, ClusterView view, Duration stalled) {
+    /// @return null to continue the promotion
+    static @Nullable Decision decide(DecisionContext d, ClusterView view, Duration stalled) {
         Long gaveWay = d.memory.gaveWayNanos;
         if (d.paused()
                 || stalled.compareTo(LIMIT) < 0
                 || TaskRules.isCancelled(d)
-                || (gaveWay != null && !d.longAgo(gaveWay, NOT_AGAIN))) {
+                || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
             return null;
         }
         return switch (SuccessionRules.ask(
                 d, withCandidates(d, view), null, null, false, view.status().optime(), null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.No(String reason) -> {
-                d.because("the promotion makes no progress, but nobody can take over: " + reason);
+                d.because(
+                        "the promotion makes no progress, but no member can take over: " + reason);
                 yield null;
             }
             case SuccessionRules.Answer.Yes _ -> {
@@ -43,14 +44,14 @@ final class StalledPromotion {
                 d.memory.steppingDown =
                         new SteppingDown(
                                 SteppingDown.Why.STALLED_PROMOTION, null, d.seen.now(), null);
-                // The order to promote can't be taken back.
+                // A promotion request cannot be cancelled.
                 yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
             }
         };
     }
 
-    /// The view with those in `/sync` who could have won the election as well.
-    private static ClusterView withCandidates(Deliberation d, ClusterView view) {
+    /// Returns the view with the other candidates of the election restored in `/sync`.
+    private static ClusterView withCandidates(DecisionContext d, ClusterView view) {
         SyncState before = d.memory.syncBeforeClaim;
         return before == null
                 ? view
@@ -61,18 +62,18 @@ final class StalledPromotion {
                         .build();
     }
 
-    /// The server is down. If it ended recovery at the last moment it may have acknowledged
-    /// commits, and this member goes on leading.
+    /// Whether the stopped server ended recovery just before it stopped. If so, it may have
+    /// acknowledged commits, and this member remains the leader.
     static boolean hasEndedRecovery(LocalPostgres.Stopped stopped) {
         ControlData control = stopped.control();
         return control == null || control.state().wasPrimary();
     }
 
-    /// Puts back the `/sync` key of the election, or its other members could not take over. Only
-    /// for a server that has never accepted writes and has no order to.
+    /// Restores the `/sync` key from the election, so that its other members can take over. Allowed
+    /// only if the server has never accepted writes and has no pending promotion request.
     ///
-    /// @return null when there is nothing to put back
-    static @Nullable Decision restoreSyncKey(Deliberation d, ClusterView view) {
+    /// @return null if there is nothing to restore
+    static @Nullable Decision restoreSyncKey(DecisionContext d, ClusterView view) {
         SyncState before = d.memory.syncBeforeClaim;
         if (before == null
                 || d.seen.lease() == null

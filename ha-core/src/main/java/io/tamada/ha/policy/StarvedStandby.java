@@ -9,18 +9,18 @@ import io.tamada.ha.model.Upstream;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A standby that receives no WAL is a fault, whatever the reason: timelines are compared again, a
-/// failing `replicatefrom` member is bypassed, and an alarm is raised.
+/// Handles a standby that receives no WAL, for any reason: compares timelines again, bypasses a
+/// failing `replicatefrom` member and raises an alarm.
 public final class StarvedStandby {
 
     private static final Duration REPAIR_EVERY = Duration.ofSeconds(10);
 
-    /// How long a `replicatefrom` member that looks healthy but delivers nothing is bypassed.
+    /// How long a `replicatefrom` member that looks healthy but sends no WAL is bypassed.
     private static final Duration BYPASS = Duration.ofMinutes(5);
 
     private StarvedStandby() {}
 
-    static void remember(Deliberation d) {
+    static void remember(DecisionContext d) {
         StreamMemory before = d.memory.stream;
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
             d.memory.stream = StreamMemory.NONE.bypassing(before.bypassUntilNanos());
@@ -38,7 +38,7 @@ public final class StarvedStandby {
         }
     }
 
-    private static boolean expectsWal(Deliberation d, LocalPostgres.Standby standby) {
+    private static boolean expectsWal(DecisionContext d, LocalPostgres.Standby standby) {
         ClusterView view =
                 d.seen.store() instanceof StoreAnswer.Seen(ClusterView seen)
                         ? seen
@@ -57,8 +57,8 @@ public final class StarvedStandby {
                 && (!standby.isStreaming() || behind);
     }
 
-    /// Changes what the rules that follow go by.
-    static void repair(Deliberation d, ClusterView view, @Nullable MemberName leader) {
+    /// Updates the memory that the subsequent rules use.
+    static void repair(DecisionContext d, ClusterView view, @Nullable MemberName leader) {
         StreamMemory stream = d.memory.stream;
         MemberName preferred = d.seen.me().tags().replicateFrom();
         MemberStatus source =
@@ -71,7 +71,7 @@ public final class StarvedStandby {
         }
         if (d.paused()
                 || stream.starvedSinceNanos() == null
-                || !d.longAgo(stream.repairedNanos(), REPAIR_EVERY)) {
+                || !d.hasElapsed(stream.repairedNanos(), REPAIR_EVERY)) {
             return;
         }
         d.memory.stream = stream.repaired(d.seen.now());
@@ -86,7 +86,7 @@ public final class StarvedStandby {
                 && !source.tags().noStream()
                 && leading != null
                 && leading.isRunning()) {
-            d.because("no WAL arrives from " + preferred + ": streaming from the leader instead");
+            d.because("no WAL received from " + preferred + ": streaming from the leader instead");
             d.memory.stream =
                     d.memory.stream.bypassing(
                             d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0));
@@ -99,7 +99,8 @@ public final class StarvedStandby {
                 && member.alarm() == null;
     }
 
-    /// @return null while WAL arrives, or has not been missing for long
+    /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
+    /// briefly.
     public static @Nullable String alarm(Observation seen, Memory memory) {
         Long since = memory.stream().starvedSinceNanos();
         if (since == null
@@ -122,6 +123,6 @@ public final class StarvedStandby {
                 + " from "
                 + source
                 + cause
-                + "; check the PostgreSQL log here, and pg_hba.conf, the replication role and the slot there";
+                + "; check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream";
     }
 }

@@ -2,12 +2,12 @@ package io.tamada.ha.policy;
 
 import java.util.List;
 
-/// The answer of the policy.
+/// The result of the policy.
 ///
-/// @param decision what to do
-/// @param memory what to remember
-/// @param says the decision as a sentence
-/// @param because what else was considered, and why it was set aside
+/// @param decision the action to take
+/// @param memory the state for the next observation
+/// @param says the message of the decision
+/// @param because the alternatives considered and why they were rejected
 public record Step(Decision decision, Memory memory, String says, List<String> because) {
     public Step {
         because = List.copyOf(because);

@@ -4,15 +4,15 @@ import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A leader on its way to not being one.
+/// The state of a leader that is stepping down.
 ///
-/// @param why what began it
-/// @param candidate who is to follow; null for whoever is best
-/// @param sinceNanos when it began
-/// @param releasedAtNanos when the lease was given back; null while it isn't
-/// @param maxGap how long the successor may take to have all WAL, counted from the start; null for
-///   `retry_timeout`, counted from the stop
-/// @param stoppedAtNanos when the server was first seen stopped; null before
+/// @param why the cause
+/// @param candidate the requested successor; null for the best candidate
+/// @param sinceNanos when it started
+/// @param releasedAtNanos when the lease was released; null until then
+/// @param maxGap how long the successor may take to receive all WAL, measured from the start; null
+///   for `retry_timeout`, measured from the stop
+/// @param stoppedAtNanos when the server was first seen stopped; null until then
 public record SteppingDown(
         Why why,
         @Nullable MemberName candidate,
@@ -39,9 +39,9 @@ public record SteppingDown(
     }
 
     public enum Why {
-        /// The lease goes only to a member that has all WAL.
+        /// The lease passes only to a member that has all WAL.
         SWITCHOVER,
-        /// An operator has accepted a loss.
+        /// An operator has accepted data loss.
         FAILOVER,
         FAILED_POSTGRES,
         /// The server was stopped before it ended recovery.

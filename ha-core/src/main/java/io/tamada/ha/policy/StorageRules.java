@@ -7,26 +7,26 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The disks are full or broken: somebody else leads, and nothing is started here in vain.
+/// Rules for full or faulty storage: let another member take over, and do not start the server.
 final class StorageRules {
 
-    /// A server that can't write its shutdown checkpoint is stopped the hard way after this time;
-    /// where no write comes back, none is asked for.
+    /// A server that cannot write its shutdown checkpoint is stopped by force after this time. If
+    /// writes hang, no checkpoint is attempted.
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
     private StorageRules() {}
 
-    /// Null while the disks will do.
-    static @Nullable StorageFault fault(Deliberation d) {
+    /// Returns null while the storage is usable.
+    static @Nullable StorageFault fault(DecisionContext d) {
         StorageFault fault = d.seen.storage();
         return fault != null && fault.isCertain(d.ttl()) ? fault : null;
     }
 
-    /// A leader hands over as soon as somebody can take over. Until then it goes on as well as it
-    /// can: its disks may still serve reads, and some writes.
+    /// Hands over as soon as another member can take over. Until then the leader keeps running,
+    /// because its storage may still serve reads and some writes.
     ///
-    /// @param mine the leader's position, which a candidate's lag is measured against
-    static @Nullable Decision handOver(Deliberation d, ClusterView view, Lsn mine) {
+    /// @param mine the leader's position, against which a candidate's lag is measured
+    static @Nullable Decision handOver(DecisionContext d, ClusterView view, Lsn mine) {
         StorageFault fault = fault(d);
         if (fault == null || d.paused()) {
             return null;
@@ -50,15 +50,15 @@ final class StorageRules {
                         fault.problem());
             }
             case SuccessionRules.Answer.No(String reason) -> {
-                d.because(fault.problem() + ", but nobody can take over: " + reason);
+                d.because(fault.problem() + ", but no member can take over: " + reason);
                 yield null;
             }
         };
     }
 
-    /// A server that is down stays down until its disks take writes again: every start would end in
-    /// the next crash.
-    static @Nullable Decision down(Deliberation d) {
+    /// Keeps a stopped server down until its storage accepts writes again, because every start
+    /// would crash.
+    static @Nullable Decision down(DecisionContext d) {
         StorageFault fault = fault(d);
         if (fault == null) {
             return null;

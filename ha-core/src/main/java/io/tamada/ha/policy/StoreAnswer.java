@@ -2,7 +2,7 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
 
-/// What the store said when it was read, or its silence.
+/// The result of reading the DCS: its state, or the reason it is unreachable.
 public sealed interface StoreAnswer {
 
     record Seen(ClusterView view) implements StoreAnswer {}

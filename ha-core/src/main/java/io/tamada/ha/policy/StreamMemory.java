@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a standby receives WAL, and what was done about it.
+/// Whether a standby receives WAL, and the repairs attempted.
 ///
-/// @param position its position at the last look
-/// @param starvedSinceNanos since when it has received nothing although it should; null while it
-///   does
-/// @param repairedNanos when that began, or a repair was last tried
-/// @param bypassUntilNanos while this is set it streams from the leader instead of its
-///   `replicatefrom` member, and it does not go back before that time
+/// @param position its position at the last probe
+/// @param starvedSinceNanos since when it has received no WAL although it should; null while WAL
+///   arrives
+/// @param repairedNanos when that started, or when a repair was last attempted
+/// @param bypassUntilNanos if set, the standby streams from the leader instead of its
+///   `replicatefrom` member, at least until this time
 public record StreamMemory(
         Lsn position,
         @Nullable Long starvedSinceNanos,
@@ -22,7 +22,7 @@ public record StreamMemory(
 
     public static final StreamMemory NONE = new StreamMemory(Lsn.ZERO, null, 0, null);
 
-    /// The tags that are in force. The leader sees by them that the member needs a slot there.
+    /// Returns the effective tags. They show the leader whether it must keep a slot for the member.
     public Tags inForce(Tags configured) {
         if (bypassUntilNanos == null) {
             return configured;

@@ -11,28 +11,28 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Could somebody take over from this leader now?
+/// Determines whether another member can take over from this leader now.
 final class SuccessionRules {
 
     private SuccessionRules() {}
 
     sealed interface Answer {
 
-        /// @param best first choice first
+        /// @param best the candidates, best first
         record Yes(List<MemberName> best) implements Answer {}
 
         record No(String reason) implements Answer {}
 
-        /// Peers have to be asked first.
+        /// The peers must be queried first.
         record Ask(Decision question) implements Answer {}
     }
 
-    /// @param only the one requested candidate; null for any
-    /// @param except who must not count; null for nobody
-    /// @param manual a manual failover, which may go to an asynchronous standby
-    /// @param atLeast the position that they must have; null for the lag limit
+    /// @param only the requested candidate; null for any
+    /// @param except a member to exclude; null for none
+    /// @param manual whether this is a manual failover, which may promote an asynchronous standby
+    /// @param atLeast the required position; null to apply the lag limit
     static Answer ask(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             @Nullable MemberName only,
             @Nullable MemberName except,
@@ -49,8 +49,8 @@ final class SuccessionRules {
         if (peers.isEmpty()) {
             return new Answer.No(
                     only == null
-                            ? "there is no other member that may lead"
-                            : only + " may not lead");
+                            ? "no other member may be promoted"
+                            : only + " may not be promoted");
         }
         Decision question = d.askMissing(Rule.ASK_SUCCESSORS, peers);
         if (question != null) {
@@ -63,7 +63,7 @@ final class SuccessionRules {
                         : 1;
         return good.size() >= needed
                 ? new Answer.Yes(good)
-                : new Answer.No("no candidate is healthy and close enough");
+                : new Answer.No("no healthy candidate has enough WAL");
     }
 
     private static boolean noFailover(ClusterView view, MemberName name) {
@@ -71,14 +71,15 @@ final class SuccessionRules {
         return member != null && member.tags().noFailover();
     }
 
-    /// Only a standby that commits wait for may follow.
-    private static boolean syncAllows(Deliberation d, ClusterView view, MemberName name) {
+    /// In synchronous mode, only a synchronous standby may take over.
+    private static boolean syncAllows(DecisionContext d, ClusterView view, MemberName name) {
         return !Candidates.syncActive(d, view) || view.sync().value().lists(name);
     }
 
-    /// Who has the shutdown checkpoint record of this leader: a position past its start.
+    /// Finds the members that have this leader's shutdown checkpoint, that is, a position past the
+    /// start of that record.
     static Answer whoHasAll(
-            Deliberation d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
+            DecisionContext d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
         MemberName only = down.candidate();
         return ask(
                 d,
@@ -90,7 +91,8 @@ final class SuccessionRules {
                 shutdown.checkpoint().plus(1));
     }
 
-    static Answer forRequest(Deliberation d, ClusterView view, FailoverRequest request, Lsn mine) {
+    static Answer forRequest(
+            DecisionContext d, ClusterView view, FailoverRequest request, Lsn mine) {
         return ask(
                 d,
                 view,

@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The leader was asked to hand over, at once or at a given time.
+/// Rules for an immediate or scheduled switchover or failover request on the leader.
 final class SwitchoverRules {
 
-    /// @param mine the leader's position, which a candidate's lag is measured against
-    /// @return null when there is nothing to do now
-    @Nullable Decision decide(Deliberation d, ClusterView view, Lsn mine) {
+    /// @param mine the leader's position, against which a candidate's lag is measured
+    /// @return null if there is nothing to do now
+    @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
         if (key == null) {
             d.memory.abandonedStop = null;
@@ -39,7 +39,10 @@ final class SwitchoverRules {
             if (when != When.NOW) {
                 return when == When.LATER
                         ? null
-                        : clear(d, key, "its time " + at.text() + " is over or can't be read");
+                        : clear(
+                                d,
+                                key,
+                                "its scheduled time " + at.text() + " has passed or is invalid");
             }
         }
         String wrong = d.memory.abandonedStop != null ? d.memory.abandonedStop : wrong(d, request);
@@ -61,26 +64,26 @@ final class SwitchoverRules {
                                     clear(
                                             d,
                                             key,
-                                            "no WAL streams to "
+                                            "no WAL is streaming to "
                                                     + best
-                                                    + ", so commits would be lost; a failover accepts that"));
+                                                    + ", so commits would be lost; use a failover to accept the loss"));
         };
     }
 
-    private static @Nullable String wrong(Deliberation d, FailoverRequest request) {
+    private static @Nullable String wrong(DecisionContext d, FailoverRequest request) {
         if (request instanceof Switchover(MemberName from, _, _, _) && !from.equals(d.me())) {
             return "it names " + from + " as leader";
         }
         if (d.me().equals(request.target())) {
-            return "I am the requested candidate already";
+            return "the requested candidate is already the leader";
         }
         if (d.paused() && request.target() == null) {
-            return "in pause it takes a candidate";
+            return "a candidate is required while the cluster is paused";
         }
         return null;
     }
 
-    static Decision clear(Deliberation d, Versioned<FailoverRequest> key, String reason) {
+    static Decision clear(DecisionContext d, Versioned<FailoverRequest> key, String reason) {
         return d.write(
                 Rule.CLEAR_REQUEST,
                 new DcsEntry.Failover(null),
@@ -89,7 +92,7 @@ final class SwitchoverRules {
     }
 
     private static Decision stepDown(
-            Deliberation d, FailoverRequest request, MemberName successor) {
+            DecisionContext d, FailoverRequest request, MemberName successor) {
         Duration maxGap =
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
         d.memory.steppingDown =
@@ -113,8 +116,8 @@ final class SwitchoverRules {
         return d.begin(Rule.HAND_OVER, stop, successor);
     }
 
-    /// `primary_stop_timeout`, where it is in force.
-    static @Nullable Duration stopTimeout(Deliberation d) {
+    /// Returns `primary_stop_timeout` if it applies; otherwise null.
+    static @Nullable Duration stopTimeout(DecisionContext d) {
         Duration limit = d.seen.settings().primaryStopTimeout();
         return d.seen.settings().replication().isSynchronous() && limit.isPositive() ? limit : null;
     }
@@ -125,7 +128,7 @@ final class SwitchoverRules {
         STALE
     }
 
-    private static When when(Deliberation d, Schedule at) {
+    private static When when(DecisionContext d, Schedule at) {
         Instant due = at.instant();
         if (d.paused()) {
             return When.LATER;

@@ -18,18 +18,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Which standbys may be synchronous now, and which have confirmed.
+/// The standbys that may be synchronous now, and those that have confirmed.
 ///
-/// @param active who should be, by the mode
-/// @param confirmed those of the active that have all WAL since the running setting came into force
-/// @param memory what to remember of confirmations
+/// @param active the standbys that should be synchronous in this mode
+/// @param confirmed the active standbys that have all WAL from before the current setting took
+///   effect
+/// @param memory the confirmations to remember
 record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
     private record Row(
             MemberName name, String syncState, Lsn position, int priority, boolean noFailover) {}
 
     static SyncCandidates of(
-            Deliberation d, ClusterView view, LocalPostgres.Primary p, boolean quorum, int wanted) {
+            DecisionContext d,
+            ClusterView view,
+            LocalPostgres.Primary p,
+            boolean quorum,
+            int wanted) {
         List<Row> rows = rows(d, view, p);
         Set<MemberName> active = quorum ? quorumActive(rows, wanted) : priorityActive(rows, wanted);
         SyncMemory memory = remembered(d, view, p, rows, quorum);
@@ -46,16 +51,16 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
         return new SyncCandidates(active, confirmed, memory);
     }
 
-    // ---- who streams
+    // ---- streaming standbys
 
-    private static List<Row> rows(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+    private static List<Row> rows(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         Map<String, MemberStatus> byName = new HashMap<>();
         view.members()
                 .values()
                 .forEach(m -> byName.put(m.name().value().toLowerCase(Locale.ROOT), m));
         Map<MemberName, Row> rows = new HashMap<>();
         Set<MemberName> streaming = streaming(p, byName);
-        Set<MemberName> excluded = Namesakes.excluded(d, view);
+        Set<MemberName> excluded = ApplicationNameConflicts.excluded(d, view);
         for (WalSender sender : p.server().senders()) {
             MemberStatus m = byName.get(sender.applicationName().toLowerCase(Locale.ROOT));
             Lsn position = position(sender, p.synchronousCommit());
@@ -93,7 +98,8 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
         return names;
     }
 
-    /// It is to stream from another member that does stream from here.
+    /// Whether the member is configured to stream from another member that streams from this
+    /// primary.
     private static boolean cascades(
             ClusterView view, MemberStatus member, Set<MemberName> streaming) {
         Set<MemberName> visited = new HashSet<>();
@@ -116,8 +122,8 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
         };
     }
 
-    /// Present synchronous standbys stay so, unless others have a higher priority; `nofailover`
-    /// ones come last.
+    /// Current synchronous standbys come first unless others have a higher priority. `nofailover`
+    /// members come last.
     private static List<Row> sorted(Map<MemberName, Row> rows) {
         Comparator<Row> best =
                 Comparator.comparingInt(Row::priority)
@@ -130,8 +136,9 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
                 .toList();
     }
 
-    /// Measured against the best of them; a single one against the primary.
-    private static List<Row> withinLag(Deliberation d, LocalPostgres.Primary p, List<Row> rows) {
+    /// Lag is measured against the most advanced standby, or against the primary if there is only
+    /// one.
+    private static List<Row> withinLag(DecisionContext d, LocalPostgres.Primary p, List<Row> rows) {
         long limit = d.seen.settings().maximumLagOnSyncnode();
         if (limit <= 0 || rows.isEmpty()) {
             return rows;
@@ -163,12 +170,12 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
         return new TreeSet<>(active);
     }
 
-    // ---- who has confirmed
+    // ---- confirmations
 
-    /// A standby is ready once it has all WAL that was there when the setting last changed: from
-    /// then on no commit was acknowledged without the setting's consent.
+    /// A standby is ready once it has all WAL that existed when the setting last changed. Every
+    /// later commit was acknowledged under the current setting.
     private static SyncMemory remembered(
-            Deliberation d,
+            DecisionContext d,
             ClusterView view,
             LocalPostgres.Primary p,
             List<Row> rows,
@@ -181,7 +188,7 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
         if (!before.names().equals(p.synchronousStandbyNames())) {
             safe = p.position();
             if (quorum || SyncNames.parse(before.names()).kind() == SyncNames.Kind.QUORUM) {
-                // What another number of them confirmed before, one of them alone may lack.
+                // A single standby may lack commits that an earlier quorum confirmed.
                 ready.clear();
             }
         }

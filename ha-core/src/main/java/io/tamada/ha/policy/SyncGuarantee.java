@@ -10,16 +10,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the promise of `/sync` against what the primary really waits for.
+/// Checks the guarantee in `/sync` against the standbys that the primary actually waits for.
 final class SyncGuarantee {
 
     private SyncGuarantee() {}
 
-    /// Empties the key when commits may have been acknowledged without its standbys. They return to
-    /// it when they have confirmed under a correct setting.
+    /// Empties the key if commits may have been acknowledged without its standbys. They are added
+    /// again after they confirm under a correct setting.
     ///
-    /// @return null while the promise holds
-    static @Nullable Decision withdraw(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+    /// @return null while the guarantee holds
+    static @Nullable Decision withdraw(
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         SyncState key = view.sync().value();
         if (!d.seen.settings().replication().isSynchronous()
                 || !key.isLeader(d.me())
@@ -40,7 +41,7 @@ final class SyncGuarantee {
     }
 
     private static @Nullable String breach(
-            Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         TreeSet<MemberName> named = running.members();
         int number = Math.min(running.number(), named.size());
@@ -51,7 +52,7 @@ final class SyncGuarantee {
                     + "', not for "
                     + view.sync().value().standbys();
         }
-        named.retainAll(Namesakes.of(d.seen, view, d.memory.senders));
+        named.retainAll(ApplicationNameConflicts.of(d.seen, view, d.memory.senders));
         return named.isEmpty() ? null : "another client replicates under the name of " + named;
     }
 }

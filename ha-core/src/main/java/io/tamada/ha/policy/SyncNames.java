@@ -8,12 +8,11 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The setting `synchronous_standby_names`: written as PostgreSQL and Patroni members expect it,
-/// and read back.
+/// Formats and parses `synchronous_standby_names`, in the form that PostgreSQL and Patroni expect.
 ///
-/// @param kind how the number is meant
-/// @param number how many must confirm
-/// @param names who may, as written
+/// @param kind the synchronization method
+/// @param number how many standbys must confirm
+/// @param names the standby names, as written
 record SyncNames(Kind kind, int number, List<String> names) {
 
     enum Kind {
@@ -30,8 +29,7 @@ record SyncNames(Kind kind, int number, List<String> names) {
         names = List.copyOf(names);
     }
 
-    /// The text for a number of standbys; the placeholder where a number is wanted and nobody is
-    /// there.
+    /// Formats the setting. Uses the placeholder name if standbys are required and there are none.
     static String format(boolean quorum, int number, Collection<MemberName> standbys) {
         List<String> names =
                 new ArrayList<>(standbys.stream().map(MemberName::value).sorted().toList());
@@ -58,7 +56,7 @@ record SyncNames(Kind kind, int number, List<String> names) {
                 : '"' + name.replace("\"", "\"\"") + '"';
     }
 
-    /// The members that the setting names; the placeholder is nobody.
+    /// Returns the members in the setting, excluding the placeholder.
     TreeSet<MemberName> members() {
         TreeSet<MemberName> members = new TreeSet<>();
         for (String name : names) {
@@ -73,7 +71,7 @@ record SyncNames(Kind kind, int number, List<String> names) {
         return names.contains("*");
     }
 
-    /// Reads a setting; one that can't be understood counts as off.
+    /// Parses the setting. An invalid value is treated as off.
     static SyncNames parse(String text) {
         Parser parser = new Parser(text);
         SyncNames result = parser.setting();

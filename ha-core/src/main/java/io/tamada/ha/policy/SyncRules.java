@@ -17,16 +17,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The primary keeps `synchronous_standby_names` and `/sync` in order, one safe step at a time.
+/// Rules that keep `synchronous_standby_names` and `/sync` consistent on the primary, one safe step
+/// at a time.
 final class SyncRules {
 
-    /// What is to be done next. Settled where replication is not to be synchronous.
-    SyncStep next(Deliberation d, ClusterView view, LocalPostgres.Primary p) {
+    /// Returns the next step; settled if synchronous mode is off.
+    SyncStep next(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         ReplicationMode mode = d.seen.settings().replication();
         return mode.isSynchronous() ? next(d, view, p, mode) : new SyncStep.Settled();
     }
 
-    @Nullable Decision decide(Deliberation d, ClusterView view, SyncStep next) {
+    @Nullable Decision decide(DecisionContext d, ClusterView view, SyncStep next) {
         if (refused(d, Rule.SYNC_KEY)
                 || refused(d, Rule.SYNC_KEY_VOID)
                 || refused(d, Rule.SYNC_OFF)) {
@@ -57,7 +58,7 @@ final class SyncRules {
                 yield null;
             }
             case SyncStep.Await(String what) -> {
-                d.because("synchronous replication waits for " + what);
+                d.because("synchronous replication is waiting for " + what);
                 yield null;
             }
             case SyncStep.Settled() -> null;
@@ -65,7 +66,7 @@ final class SyncRules {
     }
 
     private static SyncStep next(
-            Deliberation d, ClusterView view, LocalPostgres.Primary p, ReplicationMode mode) {
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p, ReplicationMode mode) {
         boolean quorum = mode.isQuorum() && knowsQuorums(p);
         SyncCandidates candidates = SyncCandidates.of(d, view, p, quorum, mode.wanted());
         d.memory.sync = candidates.memory();
@@ -82,15 +83,15 @@ final class SyncRules {
                         mode.isStrict());
     }
 
-    /// Older ones would not start again with `ANY` in their configuration.
+    /// Versions before 10 would not restart with `ANY` in their configuration.
     private static boolean knowsQuorums(LocalPostgres postgres) {
         LocalPostgres.Server server = postgres.running();
         return server != null && server.version() >= 100_000;
     }
 
-    /// The next step of quorum mode.
+    /// Returns the next step in quorum mode.
     ///
-    /// @param running what PostgreSQL runs with
+    /// @param running the current `synchronous_standby_names`
     static SyncStep quorumStep(
             MemberName me,
             SyncState key,
@@ -122,7 +123,7 @@ final class SyncRules {
                 return possible;
             }
         }
-        // Under a setting that is left from the other mode nobody ever confirms for a quorum.
+        // Under a setting left over from priority mode, no standby ever confirms for a quorum.
         if (running.kind() == SyncNames.Kind.PRIORITY && !running.members().isEmpty()) {
             var sameAsAny = new QuorumPlanner.Step.Names(running.number(), running.members());
             SyncStep possible = possible(me, key, running, sameAsAny, candidates, mode);
@@ -150,7 +151,7 @@ final class SyncRules {
         return new SyncStep.Await("standbys " + candidates.active() + " to confirm");
     }
 
-    /// A step of the plan, if it may be done as long as those before it may not.
+    /// Returns a step of the plan if it is safe while the preceding steps are blocked.
     private static @Nullable SyncStep possible(
             MemberName me,
             SyncState key,
@@ -162,7 +163,8 @@ final class SyncRules {
             case QuorumPlanner.Step.Key(SyncState state) ->
                     keyThatCovers(me, key, state, candidates);
             case QuorumPlanner.Step.Names(int number, var standbys) -> {
-                // In strict mode commits wait also between the last standby and the next.
+                // In strict mode, commits also wait between losing the last standby and gaining the
+                // next.
                 String names =
                         SyncNames.format(true, Math.max(number, mode.isStrict() ? 1 : 0), standbys);
                 boolean same = running.equals(SyncNames.parse(names));
@@ -174,9 +176,9 @@ final class SyncRules {
         };
     }
 
-    /// Commits from before the setting last changed were acknowledged by other rules than it
-    /// states. Until its standbys have confirmed, an election has to hear as many as make sure that
-    /// those commits are met, too.
+    /// Commits from before the last change of the setting were acknowledged under different rules.
+    /// Until the standbys have confirmed, the quorum must be large enough to cover those commits
+    /// too.
     private static @Nullable SyncStep keyThatCovers(
             MemberName me, SyncState key, SyncState wanted, SyncCandidates candidates) {
         int quorum =
@@ -192,18 +194,19 @@ final class SyncRules {
         return covering.equals(key) ? null : new SyncStep.WriteKey(covering);
     }
 
-    // ---- off
+    // ---- disabling
 
-    /// Key first, then the setting: in between nobody is promised anything that isn't kept.
-    private static @Nullable Decision switchOff(Deliberation d, ClusterView view) {
+    /// Removes the key before the setting, so that the key never claims a guarantee that does not
+    /// hold.
+    private static @Nullable Decision switchOff(DecisionContext d, ClusterView view) {
         Versioned<SyncState> key = view.sync();
         if (key.value().isActive() && d.notYet(Rule.SYNC_OFF)) {
             return d.coordinate(
                     Rule.SYNC_OFF,
                     new CoordinationStep.Delete(DcsKey.SYNC, Precondition.at(key.revision())));
         }
-        // The key may be gone without our having heard of it, and an order may fail: commits would
-        // go on waiting for standbys that nobody looks after any more.
+        // The key may have been deleted without a response, and changing the setting may fail.
+        // Commits would then keep waiting for standbys that are no longer managed.
         boolean named = d.applied(Rule.SYNC_OFF) || !d.memory.sync.equals(SyncMemory.UNKNOWN);
         if (named && d.notYet(Rule.SYNC_NAMES_OFF)) {
             return d.operate(
@@ -215,8 +218,8 @@ final class SyncRules {
         return null;
     }
 
-    /// What the user's own parameters say.
-    private static String ownNames(Deliberation d) {
+    /// Returns the value from the user's own parameters.
+    private static String ownNames(DecisionContext d) {
         Object own =
                 d.seen.settings()
                         .document()
@@ -226,10 +229,10 @@ final class SyncRules {
 
     // ---- before promotion
 
-    /// What must be in place before this standby accepts its first write.
+    /// Prepares the key and the setting before this standby accepts its first write.
     ///
-    /// @return null when it may be promoted
-    @Nullable Decision beforePromotion(Deliberation d, ClusterView view) {
+    /// @return null if it may be promoted
+    @Nullable Decision beforePromotion(DecisionContext d, ClusterView view) {
         ReplicationMode mode = d.seen.settings().replication();
         d.memory.sync = SyncMemory.UNKNOWN;
         if (!mode.isSynchronous()) {
@@ -238,8 +241,8 @@ final class SyncRules {
         SyncState key = view.sync().value();
         Set<MemberName> others = others(d.me(), key);
         if (mode.isQuorum() && knowsQuorums(d.seen.postgres())) {
-            // The key names the new leader before its first commit. Else the former one could come
-            // back alone, and take itself for the last that led.
+            // The key must name the new leader before its first commit. Otherwise the former leader
+            // could return alone and assume that it was the last leader.
             SyncState mine =
                     key.isActive() ? SyncState.of(d.me(), others, key.quorum()) : SyncState.EMPTY;
             Decision claim = mine.equals(key) ? null : claimKey(d, view, mine);
@@ -247,7 +250,7 @@ final class SyncRules {
                     ? claim
                     : namesBeforePromotion(d, quorumNames(d.me(), key, mode.isStrict()));
         }
-        // What a quorum confirmed not all of them have.
+        // Not every voter has the commits that a quorum confirmed.
         Set<MemberName> heirs = mode.isStrict() && key.quorum() == 0 ? others : Set.of();
         Decision claim = claimKey(d, view, SyncState.of(d.me(), heirs, 0));
         if (claim != null) {
@@ -257,7 +260,7 @@ final class SyncRules {
         return namesBeforePromotion(d, SyncNames.format(false, number, heirs));
     }
 
-    /// Everybody else whom the key names.
+    /// Returns all other members in the key.
     static Set<MemberName> others(MemberName me, SyncState key) {
         Set<MemberName> others = new TreeSet<>(key.standbys());
         if (key.leader() != null) {
@@ -267,8 +270,9 @@ final class SyncRules {
         return others;
     }
 
-    /// @return null when the key was written in this turn
-    private static @Nullable Decision claimKey(Deliberation d, ClusterView view, SyncState mine) {
+    /// @return null if the key was written in this HA cycle
+    private static @Nullable Decision claimKey(
+            DecisionContext d, ClusterView view, SyncState mine) {
         if (refused(d, Rule.SYNC_KEY_BEFORE_PROMOTION)) {
             return d.holdFor(Duration.ofMillis(200), Rule.SYNC_KEY_CHANGED);
         }
@@ -284,8 +288,8 @@ final class SyncRules {
                 : null;
     }
 
-    /// What a member that was elected by this key sets before its first write, so that whoever is
-    /// elected next by the same key has met somebody who confirmed.
+    /// Returns the setting that a member elected under this key applies before its first write. It
+    /// ensures that the next election under the same key includes a member that confirmed.
     static String quorumNames(MemberName me, SyncState key, boolean strict) {
         Set<MemberName> all = new TreeSet<>(key.standbys());
         if (key.leader() != null) {
@@ -302,11 +306,11 @@ final class SyncRules {
                 : SyncNames.format(true, Math.min(number, Math.max(1, all.size())), all);
     }
 
-    private static @Nullable Decision namesBeforePromotion(Deliberation d, String names) {
+    private static @Nullable Decision namesBeforePromotion(DecisionContext d, String names) {
         if (d.outcome(Rule.SYNC_NAMES_BEFORE_PROMOTION)
                         instanceof Outcome.OfOrder(OrderResult.Failed(String problem))
                 && d.seen.settings().replication().isSynchronous()) {
-            // Its first commits would be acknowledged without those who are to have them.
+            // Its first commits would be acknowledged without the required standbys.
             d.memory.noRaceUntilNanos = d.seen.now() + d.ttl().toNanos();
             return d.release(Rule.SYNC_NAMES_NOT_SET, null, problem);
         }
@@ -318,11 +322,11 @@ final class SyncRules {
                 : null;
     }
 
-    private static boolean refused(Deliberation d, Rule rule) {
+    private static boolean refused(DecisionContext d, Rule rule) {
         return d.outcome(rule) instanceof Outcome.OfWrite(var result) && !result.isApplied();
     }
 
-    private static boolean failed(Deliberation d, Rule rule) {
+    private static boolean failed(DecisionContext d, Rule rule) {
         return d.outcome(rule) instanceof Outcome.OfOrder(OrderResult.Failed _);
     }
 }

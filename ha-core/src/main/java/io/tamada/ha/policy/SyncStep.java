@@ -2,16 +2,16 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.SyncState;
 
-/// One safe step towards the wanted set of synchronous standbys.
+/// One safe step toward the desired set of synchronous standbys.
 sealed interface SyncStep {
 
-    /// All is as wanted.
+    /// The desired state is reached.
     record Settled() implements SyncStep {}
 
-    /// Nothing can be done before standbys have confirmed.
+    /// No step is possible until standbys have confirmed.
     record Await(String what) implements SyncStep {}
 
-    /// Commits wait because too few standbys are there, as strict mode wants it.
+    /// Commits wait because strict mode is on and too few standbys are available.
     record Lacking() implements SyncStep {}
 
     record WriteKey(SyncState state) implements SyncStep {}

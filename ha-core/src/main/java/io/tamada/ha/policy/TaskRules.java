@@ -11,14 +11,14 @@ import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A long task runs: keep the lease, cut the task short when it must be, give the lease away as
-/// soon as it may be.
+/// Rules while a background task is running: keep the lease, cancel the task if necessary, and
+/// release the lease as early as is safe.
 final class TaskRules {
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration VERY_SOON = Duration.ofMillis(50);
 
-    Decision decide(Deliberation d, Situation.Busy s) {
+    Decision decide(DecisionContext d, Situation.Busy s) {
         Decision answered = refuseOthers(d, s);
         if (answered != null) {
             return answered;
@@ -33,8 +33,9 @@ final class TaskRules {
         return notLeading(d, s);
     }
 
-    /// One task at a time: other requests are told so. A forced reinitialize cuts the task short.
-    private static @Nullable Decision refuseOthers(Deliberation d, Situation.Busy s) {
+    /// Only one task runs at a time, so other requests are refused. A forced reinitialize cancels
+    /// the task.
+    private static @Nullable Decision refuseOthers(DecisionContext d, Situation.Busy s) {
         for (PendingRequest pending : d.seen.requests()) {
             if (pending.request() instanceof OperatorRequest.Reinitialize(boolean force, _)
                     && force
@@ -58,9 +59,9 @@ final class TaskRules {
         return null;
     }
 
-    /// Work that is begun again afterwards. A copy is cancelled only when its source has left the
-    /// cluster: it may be idle while that source writes a checkpoint.
-    private static @Nullable Decision cancelStalled(Deliberation d, Situation.Busy s) {
+    /// Cancels stalled work, which is then retried. A copy is cancelled only if its source has left
+    /// the cluster, because it may be idle while the source writes a checkpoint.
+    private static @Nullable Decision cancelStalled(DecisionContext d, Situation.Busy s) {
         Duration unmeasured = d.seen.lease() != null ? s.elapsed() : Duration.ZERO;
         if (isCancelled(d) || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
             return null;
@@ -82,17 +83,18 @@ final class TaskRules {
 
     // ---- with the lease
 
-    private static Decision leading(Deliberation d, Situation.Busy s) {
+    private static Decision leading(DecisionContext d, Situation.Busy s) {
         StorageFault storage = StorageRules.fault(d);
         if (storage != null
                 && !storage.answers()
                 && !d.paused()
                 && d.seen.postgres().isUp()
                 && !isCancelled(d)) {
-            // Waiting for a disk looks like progress, so the task would never end.
+            // Waiting for the disk looks like progress, so the task would never end.
             return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
-        // In pause the request is all that lets this member lead, should the first attempt fail.
+        // In maintenance mode, only the request allows another promotion if the first attempt
+        // fails.
         Decision cleared =
                 s.task() instanceof PostgresTask.Promote && !d.paused()
                         ? LeaderRules.clearWonRequest(d, s.view())
@@ -117,15 +119,15 @@ final class TaskRules {
 
         Duration next = s.task() instanceof PostgresTask.Promote ? SOON : Duration.ofSeconds(1);
         return d.holdFor(
-                Deliberation.shorter(next, d.loopWait()),
+                DecisionContext.shorter(next, d.loopWait()),
                 Rule.KEEPS_LEASE_DURING_TASK,
                 s.task().title());
     }
 
-    /// The shutdown checkpoint is written and a standby has it: nothing can be lost any more, so
-    /// the next leader need not wait for this postmaster to be gone.
+    /// Releases the lease once a standby has the shutdown checkpoint. No commit can be lost after
+    /// that, so the next leader need not wait for this postmaster to exit.
     static @Nullable Decision earlyRelease(
-            Deliberation d, ClusterView view, PostgresTask.Stop stop) {
+            DecisionContext d, ClusterView view, PostgresTask.Stop stop) {
         ControlData.Shutdown shutdown = d.shutdown();
         if (shutdown == null
                 || d.memory.steppingDown == null
@@ -140,15 +142,15 @@ final class TaskRules {
                 yield d.release(Rule.RELEASE_EARLY, shutdown.publish());
             }
             case SuccessionRules.Answer.No(String reason) -> {
-                d.because("the lease is kept until the server is down: " + reason);
+                d.because("keeping the leader lease until PostgreSQL has stopped: " + reason);
                 yield d.holdFor(VERY_SOON, Rule.STOPS_TO_HAND_OVER, stop.title());
             }
         };
     }
 
-    // ---- without
+    // ---- without the lease
 
-    private static Decision notLeading(Deliberation d, Situation.Busy s) {
+    private static Decision notLeading(DecisionContext d, Situation.Busy s) {
         boolean creating = d.memory.bootstrap != Memory.Bootstrap.NONE;
         if (creating || d.paused()) {
             return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, s.task().title());
@@ -160,7 +162,7 @@ final class TaskRules {
         boolean writable =
                 s.task() instanceof PostgresTask.StartPrimary
                         || d.seen.postgres().mayAcceptWrites();
-        // A stop ends by itself; but the checkpoint before it is taken while clients still write.
+        // A stop completes by itself, but clients still write during the checkpoint before it.
         boolean stops =
                 s.task() instanceof PostgresTask.Stop
                         && !(d.seen.postgres() instanceof LocalPostgres.Primary);
@@ -169,12 +171,12 @@ final class TaskRules {
             return d.said(new Decision.Fence(Rule.FENCE_DURING_TASK), s.task().title());
         }
         return d.holdFor(
-                Deliberation.shorter(Duration.ofSeconds(1), d.loopWait()),
+                DecisionContext.shorter(Duration.ofSeconds(1), d.loopWait()),
                 Rule.TASK_RUNS,
                 s.task().title());
     }
 
-    static boolean isCancelled(Deliberation d) {
+    static boolean isCancelled(DecisionContext d) {
         return d.seen.task() instanceof TaskView.Running(_, _, boolean cancelled) && cancelled;
     }
 }

@@ -4,14 +4,14 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 
-/// The one long task.
+/// The state of the single background task.
 public sealed interface TaskView {
 
     record Idle() implements TaskView {}
 
     record Running(PostgresTask task, Duration elapsed, boolean cancelled) implements TaskView {}
 
-    /// Seen once, right after it ended.
+    /// The task has just ended. This state is observed once.
     record Ended(PostgresTask task, TaskResult result) implements TaskView {}
 
     TaskView IDLE = new Idle();

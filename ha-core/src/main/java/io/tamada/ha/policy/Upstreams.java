@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who streams from whom, and who is cloned from whom.
+/// Selects the sources for streaming and cloning.
 final class Upstreams {
 
     private Upstreams() {}
 
-    /// The node to follow: none with `nostream`; the remote source for whoever leads a standby
-    /// cluster; the member named by `replicatefrom` if it exists; else the leader. Never myself.
-    static Upstream wanted(Deliberation d, ClusterView view, @Nullable MemberName leader) {
+    /// Returns the upstream, in this order: none with `nostream`, the remote source for the leader
+    /// of a standby cluster, the `replicatefrom` member if it exists, and otherwise the leader.
+    /// Never returns this member.
+    static Upstream wanted(DecisionContext d, ClusterView view, @Nullable MemberName leader) {
         if (d.seen.me().tags().noStream()) {
             return Upstream.none();
         }
@@ -30,7 +31,7 @@ final class Upstreams {
         MemberName preferred = preferred(view, d.me(), d.tags());
         MemberStatus relay =
                 preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
-        // A diverged member that runs would pass on WAL of another branch.
+        // A running member that has diverged would send WAL from another branch.
         if (relay != null
                 && !(relay.isRunning()
                         && String.valueOf(relay.alarm()).startsWith(MemberStatus.DIVERGED))) {
@@ -42,8 +43,8 @@ final class Upstreams {
         return ofMember(view.member(leader));
     }
 
-    /// Whom a member is to stream from instead of the leader, by its tag; null for nobody. Members
-    /// that name one another in a circle would get no WAL at all, so there the tag doesn't count.
+    /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
+    /// cycle, whose members would receive no WAL.
     static @Nullable MemberName preferred(ClusterView view, MemberName name, Tags tags) {
         MemberName next = tags.replicateFrom();
         Set<MemberName> chain = new HashSet<>();
@@ -57,9 +58,9 @@ final class Upstreams {
         return tags.replicateFrom();
     }
 
-    /// Where timelines are compared and rewound from: the remote source of a standby cluster, else
-    /// the leader.
-    static Upstream authority(Deliberation d, ClusterView view, @Nullable MemberName leader) {
+    /// Returns the source for timeline comparison and rewind: the remote source in a standby
+    /// cluster, and otherwise the leader.
+    static Upstream authority(DecisionContext d, ClusterView view, @Nullable MemberName leader) {
         StandbyCluster source = d.seen.settings().standbyCluster();
         if (source != null) {
             return new Upstream.Remote(source);
@@ -69,8 +70,9 @@ final class Upstreams {
                 : ofMember(view.member(leader));
     }
 
-    /// The member of my chain that streams from the leader itself: me, or one above me.
-    static MemberName nextToLeader(Deliberation d, ClusterView view) {
+    /// Returns the member in this member's replication chain that streams directly from the leader,
+    /// which may be this member.
+    static MemberName nextToLeader(DecisionContext d, ClusterView view) {
         MemberName next = d.me();
         MemberName from = d.tags().replicateFrom();
         Set<MemberName> chain = new HashSet<>();
@@ -85,8 +87,9 @@ final class Upstreams {
         return next;
     }
 
-    /// A running member tagged `clonefrom` that is neither me nor the leader; else the leader.
-    static Upstream cloneSource(Deliberation d, ClusterView view, MemberName leader) {
+    /// Returns a running `clonefrom` member other than this member and the leader, or else the
+    /// leader.
+    static Upstream cloneSource(DecisionContext d, ClusterView view, MemberName leader) {
         List<MemberStatus> tagged =
                 view.members().values().stream()
                         .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)

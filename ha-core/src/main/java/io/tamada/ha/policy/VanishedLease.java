@@ -11,19 +11,19 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A leader key can vanish before its lease has run out: it is deleted, its lease is revoked, or
-/// its session is ended. The holder may not know, and goes on accepting writes.
+/// Handles a leader key that disappears before lease expiry, because it was deleted, its lease was
+/// revoked or its session was terminated. The holder may not notice and may keep accepting writes.
 ///
-/// So the holder publishes each renewal in its member key, and candidates wait until the last one
-/// must have run out, unless the holder says that it has stopped. After an expiry that time is
-/// already over.
+/// The holder therefore publishes each renewal in its member key. Candidates wait until the last
+/// renewal must have expired, unless the holder reports that it has stopped. After a normal expiry
+/// that time has already passed.
 public final class VanishedLease {
 
     private static final Duration SOON = Duration.ofMillis(100);
 
     private VanishedLease() {}
 
-    static void remember(Deliberation d, ClusterView view) {
+    static void remember(DecisionContext d, ClusterView view) {
         d.memory.heartbeat = heartbeat(d, view);
         HeldLease lease = d.seen.lease();
         if (lease != null) {
@@ -43,13 +43,14 @@ public final class VanishedLease {
         }
     }
 
-    /// Where each member counts the ttl for itself, no lease can end early.
+    /// Whether renewals are published. If each member measures the ttl itself, no lease can end
+    /// early.
     public static boolean isPublished(Observation seen) {
         return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
     }
 
-    /// Patroni and earlier releases take a free key at once.
-    private static boolean allOthersWait(Deliberation d, ClusterView view) {
+    /// Patroni and earlier releases acquire a free key immediately.
+    private static boolean allOthersWait(DecisionContext d, ClusterView view) {
         return Stream.concat(
                         view.members().keySet().stream(),
                         view.failsafe().value().members().keySet().stream())
@@ -58,7 +59,7 @@ public final class VanishedLease {
                 .allMatch(member -> member != null && member.waitsForLease());
     }
 
-    private static @Nullable Heartbeat heartbeat(Deliberation d, ClusterView view) {
+    private static @Nullable Heartbeat heartbeat(DecisionContext d, ClusterView view) {
         Heartbeat last = d.memory.heartbeat;
         long now = d.seen.now();
         MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
@@ -91,12 +92,12 @@ public final class VanishedLease {
                         holder, known.renewal(), known.ttl(), known.firstSeenNanos(), now, null);
     }
 
-    /// For a candidate, before it stops its WAL receiver: the holder's commits may be waiting for
-    /// it.
+    /// Makes a candidate wait before it stops its WAL receiver, because the holder's commits may be
+    /// waiting for that receiver.
     ///
-    /// @return null when the election may begin
+    /// @return null if the election may start
     static @Nullable Decision await(
-            Deliberation d, ClusterView view, @Nullable FailoverRequest request) {
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
         Heartbeat last = d.memory.heartbeat;
         if (last == null) {
             return null;
@@ -107,30 +108,31 @@ public final class VanishedLease {
         if (handsOver || !left.isPositive()) {
             return null;
         }
-        // The timeouts of the election count from its start.
+        // Election timeouts are measured from the start of the election.
         d.memory.backoffSinceNanos = d.seen.now();
         return d.holdFor(
-                Deliberation.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
+                DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
                 Rule.WAIT_FOR_LEASE_END,
                 last.holder());
     }
 
-    /// When the holder's guard has stopped its server at the latest.
-    private static long endNanos(Deliberation d, Heartbeat last) {
+    /// Returns the latest time by which the holder's lease guard has stopped its server.
+    private static long endNanos(DecisionContext d, Heartbeat last) {
         long vanished = Objects.requireNonNullElse(last.vanishedNanos(), d.seen.now());
         long margin = LeaseMargins.stop(last.ttl()).toNanos();
         long overdue = vanished - last.nextNanos();
-        // A renewal may have been missed: it was due just then, or this member was not looking.
+        // A renewal may have been missed if it was just due, or if this member was not reading the
+        // DCS.
         boolean justDue = overdue >= 0 && overdue < last.ttl().toNanos() / 4;
         boolean blind = vanished - last.lastSeenNanos() > d.loopWait().toNanos() + margin;
         return (justDue || blind ? vanished : last.firstSeenNanos())
                 + last.ttl().minus(LeaseMargins.GUARD).toNanos();
     }
 
-    /// For a primary that has just failed to take its key back.
+    /// Handles a primary that has just failed to reacquire its key.
     ///
-    /// @return null when it has to stop
-    static @Nullable Decision tryAgain(Deliberation d) {
+    /// @return null if it must stop
+    static @Nullable Decision tryAgain(DecisionContext d) {
         long until = d.memory.graceUntilNanos;
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos()
                 ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)

@@ -15,19 +15,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What has to come before the lease. Where a majority may let a primary go on without the store, a
-/// free lease says too little: whoever wants it needs the votes of a majority as well.
+/// Collects votes before the lease is requested. In quorum failsafe mode a primary may be running
+/// without the DCS, so a free lease is not sufficient and a candidate also needs a majority of
+/// votes.
 ///
-/// The list in the store decides whether that is so, not the configuration, which two members may
-/// know differently.
+/// The list in the DCS determines whether votes are required. The configuration does not, because
+/// two members may have different versions of it.
 final class Votes {
 
     private Votes() {}
 
-    /// The request for the lease, or for the votes that have to come before.
+    /// Returns the request for the lease, or for the votes that must precede it.
     ///
-    /// @return null when there are too few votes
-    static @Nullable Decision forLease(Deliberation d, ClusterView view, Rule rule) {
+    /// @return null if there are too few votes
+    static @Nullable Decision forLease(DecisionContext d, ClusterView view, Rule rule) {
         FailsafeList list = view.failsafe().value();
         Duration lasts = list.promise();
         if (lasts != null && isCertain(d, view)) {
@@ -42,42 +43,42 @@ final class Votes {
             }
         }
         d.memory.listWhenAsked =
-                FailsafeDuty.isInForce(d, list) ? view.failsafe().revision() : null;
+                FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null;
         return d.acquire(rule, LeaseRequest.Mode.IF_FREE);
     }
 
-    /// Nobody can be going on without the store, or it would be this member.
-    private static boolean isCertain(Deliberation d, ClusterView view) {
+    /// Whether no other member can be running as a primary by failsafe consent.
+    private static boolean isCertain(DecisionContext d, ClusterView view) {
         return isConsentedTo(d) || allOthersFollow(d, view) || isOverruled(d, view);
     }
 
-    /// The others let this primary go on, and are still bound by it.
-    private static boolean isConsentedTo(Deliberation d) {
+    /// Whether this primary still has failsafe consent.
+    private static boolean isConsentedTo(DecisionContext d) {
         long until = d.seen.memory().consentUntilNanos();
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos();
     }
 
-    /// Everybody in the list answered in this turn, and nobody as a primary.
-    static boolean allOthersFollow(Deliberation d, ClusterView view) {
+    /// Whether all other members in the list responded in this HA cycle as standbys.
+    static boolean allOthersFollow(DecisionContext d, ClusterView view) {
         return view.failsafe().value().members().keySet().stream()
                 .filter(name -> !name.equals(d.me()))
                 .allMatch(name ->
                         d.answerOf(name) instanceof PeerAnswer.Answered a && a.inRecovery());
     }
 
-    /// The way out when a majority is lost for good: people switched the mode off, and named this
-    /// member.
-    private static boolean isOverruled(Deliberation d, ClusterView view) {
+    /// The override for a permanently lost majority: an operator turned failsafe mode off and
+    /// requested a failover to this member.
+    private static boolean isOverruled(DecisionContext d, ClusterView view) {
         return d.seen.settings().failsafe() == FailsafeMode.OFF
                 && ElectionRules.dueRequest(view, d) instanceof FailoverRequest.Failover request
                 && d.me().equals(request.target());
     }
 
-    /// Who kept silent a moment ago would keep silent again.
-    private static Decision ask(Deliberation d, ClusterView view, Duration lasts) {
+    /// Skips the peers that were unreachable earlier in this cycle.
+    private static Decision ask(DecisionContext d, ClusterView view, Duration lasts) {
         FailsafeList list = view.failsafe().value();
         Set<Peer> voters =
-                Candidates.everybody(d, view).values().stream()
+                Candidates.allKnownPeers(d, view).values().stream()
                         .filter(p -> list.includes(p.name()))
                         .filter(p -> !(d.answerOf(p.name()) instanceof PeerAnswer.Silent))
                         .collect(Collectors.toSet());
@@ -86,11 +87,14 @@ final class Votes {
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
     }
 
-    /// All votes have to bind at the same time, so they have to come quickly.
+    /// All votes must be binding at the same time, so they must arrive quickly.
     private static boolean isElected(
-            Deliberation d, FailsafeList list, Duration lasts, Map<MemberName, Consent> answers) {
-        if (d.longAgo(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
-            d.because("the votes took too long to come");
+            DecisionContext d,
+            FailsafeList list,
+            Duration lasts,
+            Map<MemberName, Consent> answers) {
+        if (d.hasElapsed(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
+            d.because("the votes arrived too late");
             return false;
         }
         int votes = 0;
@@ -99,14 +103,14 @@ final class Votes {
             if (answer instanceof Consent.Accepted) {
                 votes++;
             } else {
-                d.because(member + " gives no vote: " + (answer == null ? "silent" : answer));
+                d.because(member + " did not vote: " + (answer == null ? "unreachable" : answer));
             }
         }
         return votes >= list.majority();
     }
 
-    /// Not enough of them: somebody may go on without the store.
-    static Decision tooFew(Deliberation d, ClusterView view) {
+    /// Waits, because another member may be running as a primary by failsafe consent.
+    static Decision tooFew(DecisionContext d, ClusterView view) {
         FailsafeList list = view.failsafe().value();
         return d.holdFor(
                 Duration.ofMillis(500), Rule.TOO_FEW_VOTES, list.majority(), list.members().size());

@@ -12,17 +12,17 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Every wait ends or raises an alarm. A rule that holds is a wait unless it is listed here as a
-/// steady state, so a new rule is covered without further work.
+/// Ensures that every wait ends or raises an alarm. A rule that holds is a wait unless it is listed
+/// here as a steady state, so new rules are covered automatically.
 public final class Waits {
 
     private static final Duration ALARM_MIN = Duration.ofSeconds(15);
     private static final Duration ALARM_MAX = Duration.ofMinutes(1);
 
-    /// Copies and scripts may be idle while another machine works for them.
+    /// Copies and scripts may be idle while another host works for them.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
-    /// How long a shutdown that somebody else has ordered may take before the agent completes it.
+    /// How long a shutdown started outside the agent may take before the agent completes it.
     private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
 
     private static final Set<Rule> STEADY =
@@ -39,7 +39,7 @@ public final class Waits {
 
     private Waits() {}
 
-    /// One ttl: an ordinary failover is over by then.
+    /// One ttl, within which a normal failover completes.
     static Duration alarmAfter(Observation seen) {
         return clamp(seen.settings().timings().ttl(), ALARM_MAX);
     }
@@ -48,7 +48,7 @@ public final class Waits {
         return Duration.ofNanos(Math.clamp(value.toNanos(), ALARM_MIN.toNanos(), most.toNanos()));
     }
 
-    static void remember(Deliberation d) {
+    static void remember(DecisionContext d) {
         if (d.seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded()) {
             d.memory.waitingSinceNanos = null;
         }
@@ -61,7 +61,7 @@ public final class Waits {
                         : null;
     }
 
-    static void holds(Deliberation d, Rule rule) {
+    static void holds(DecisionContext d, Rule rule) {
         // The member that bootstraps the cluster reports its own progress.
         boolean anotherWorks =
                 rule == Rule.WAIT_FOR_BOOTSTRAP
@@ -74,19 +74,19 @@ public final class Waits {
                         : Objects.requireNonNullElse(d.memory.waitingSinceNanos, d.seen.now());
     }
 
-    /// A smart shutdown waits for the last client, while no new one gets in.
+    /// A smart shutdown waits for the last client while it rejects new ones.
     ///
-    /// @return null unless such a shutdown lasts
-    static @Nullable Decision completeShutdown(Deliberation d) {
+    /// @return null unless such a shutdown has lasted too long
+    static @Nullable Decision completeShutdown(DecisionContext d) {
         Long since = d.memory.stoppingSinceNanos;
-        if (since == null || d.paused() || !d.longAgo(since, FOREIGN_SHUTDOWN)) {
+        if (since == null || d.paused() || !d.hasElapsed(since, FOREIGN_SHUTDOWN)) {
             return null;
         }
         return d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP);
     }
 
-    /// @return null while the member is in a steady state, makes progress, or has not waited for
-    ///   long
+    /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
+    /// or has waited only briefly.
     public static @Nullable String alarm(Observation seen, Step step) {
         ServerHealth.Progress progress = seen.health().progress();
         if (progress != null) {
@@ -102,7 +102,7 @@ public final class Waits {
             case NOBODY_LEADS ->
                     "the cluster has no leader ("
                             + step.says()
-                            + "); start a member that may be promoted, or choose one with: tamadactl failover";
+                            + "); start a member that can be promoted, or choose one with: tamadactl failover";
             case THE_STORE_IS_SILENT -> step.says() + "; restore the connection to the DCS";
             case DIVERGENCE ->
                     String.join(
@@ -110,8 +110,8 @@ public final class Waits {
                                     step.because().isEmpty()
                                             ? List.of(step.says())
                                             : step.because())
-                            + "; check that the replication role may connect to the leader";
-            default -> step.says() + "; see the logs of the agent and of PostgreSQL on this member";
+                            + "; check that the replication role can connect to the leader";
+            default -> step.says() + "; check the agent log and the PostgreSQL log on this member";
         };
     }
 
@@ -126,16 +126,16 @@ public final class Waits {
                                     ? "the shutdown"
                                     : "recovery";
             return work
-                    + " makes no progress; see in the logs what "
+                    + " makes no progress; check the logs to see what "
                     + progress.subject()
-                    + " waits for"
+                    + " is waiting for"
                     + (leads ? "" : ", or start over with: tamadactl reinit --force");
         }
         return leads
                         && seen.postgres() instanceof LocalPostgres.Starting starting
                         && starting.elapsed().compareTo(start) > 0
                         && !start.isZero()
-                ? "recovery has exceeded primary_start_timeout, and goes on because it makes progress; to fail over now: tamadactl failover"
+                ? "recovery has exceeded primary_start_timeout but continues because it is making progress; wait for it, or run: tamadactl failover"
                 : null;
     }
 }

@@ -1,4 +1,4 @@
-/// The failover policy: a pure function from what was seen to what to do.
+/// The failover policy: a pure function from an observation to an action.
 @NullMarked
 package io.tamada.ha.policy;
 

@@ -1,24 +1,24 @@
 package io.tamada.ha.port;
 
-/// How the local data relates to a source's timeline.
+/// The result of comparing the local data with the timeline of a source.
 public sealed interface Divergence {
 
-    /// The local WAL is a prefix of the source's history: streaming will work.
+    /// The local WAL is a prefix of the source's history, so streaming will work.
     record None() implements Divergence {}
 
-    /// The local WAL has something that the source's history has not.
+    /// The local WAL contains records that are not in the source's history.
     ///
-    /// @param rewindable false when `pg_rewind` would not notice: two branches under one timeline
-    ///   number
+    /// @param rewindable false if `pg_rewind` cannot detect it, because two branches share a
+    ///   timeline number
     record Diverged(String reason, boolean rewindable) implements Divergence {
 
-        /// The usual case, which a rewind mends.
+        /// Creates the usual case, which a rewind can repair.
         public Diverged(String reason) {
             this(reason, true);
         }
     }
 
-    /// It can't be told yet: the source doesn't answer, is no primary, or the local server isn't
-    /// ready.
+    /// The result is not known yet: the source is unreachable or not a primary, or the local server
+    /// is not ready.
     record Undecided(String problem) implements Divergence {}
 }

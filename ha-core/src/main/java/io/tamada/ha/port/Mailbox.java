@@ -2,18 +2,20 @@ package io.tamada.ha.port;
 
 import java.util.Set;
 
-/// Where wake-ups arrive. They carry no state: the world is looked at anew.
+/// Delivers wake-ups to a thread. They carry no state; the thread observes the current state
+/// itself.
 public interface Mailbox {
 
-    /// Wakes the loop; never blocks, may be called from any thread. Wake-ups of one kind merge.
+    /// Wakes the loop. Never blocks and may be called from any thread. Wake-ups with the same
+    /// reason are merged.
     void post(WakeReason reason);
 
-    /// Waits until something arrived or the elapsed clock reads `untilNanos`.
+    /// Waits for a wake-up, or until the monotonic clock reaches `untilNanos`.
     ///
-    /// @return why it woke; empty when time was up
+    /// @return the reasons; empty on timeout
     Set<WakeReason> await(long untilNanos) throws InterruptedException;
 
-    /// Why the loop is woken: for the log, and to tell a routine look from others.
+    /// Why the loop is woken. Used for logging and to identify routine cycles.
     enum WakeReason {
         STORE_CHANGED,
         POSTGRES_CHANGED,
@@ -23,7 +25,7 @@ public interface Mailbox {
         LEASE,
         FAILSAFE,
         SHUTDOWN,
-        /// The lease was renewed, or a member has published its state: a routine look will do.
+        /// The lease was renewed or a member published its state. A routine cycle is sufficient.
         HEARTBEAT
     }
 }

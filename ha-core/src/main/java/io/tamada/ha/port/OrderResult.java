@@ -1,11 +1,11 @@
 package io.tamada.ha.port;
 
-/// What came of an order.
+/// The result of a [PostgresOrder].
 public sealed interface OrderResult {
 
     record Done() implements OrderResult {}
 
-    /// It takes a restart.
+    /// The change requires a restart.
     record NeedsRestart(String why) implements OrderResult {}
 
     record Failed(String problem) implements OrderResult {}

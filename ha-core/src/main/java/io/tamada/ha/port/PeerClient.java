@@ -10,32 +10,32 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Asks other members over their REST API, all at the same time.
+/// Sends requests to the REST APIs of other members, in parallel.
 public interface PeerClient extends AutoCloseable {
 
-    /// Where do you stand? One answer per peer, by the deadline.
+    /// Requests the status of the peers. Returns one result per peer by the deadline.
     Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by)
             throws InterruptedException;
 
-    /// The store is silent: may I stay primary?
+    /// Requests failsafe consent to remain primary while the DCS is unreachable.
     Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)
             throws InterruptedException;
 
-    /// Nobody leads: may I take over?
+    /// Requests votes for a failover while the cluster has no leader.
     Map<MemberName, Consent> votes(Candidacy candidacy, Collection<Peer> peers, Deadline by)
             throws InterruptedException;
 
-    /// Does anybody answer there? Any HTTP answer, whatever its status, counts.
+    /// Whether the peer returns any HTTP response, regardless of the status code.
     boolean isAlive(Peer peer, Deadline by) throws InterruptedException;
 
-    /// Keeps connections to these peers open, so that a question in an election needs no handshake.
-    /// Is called in every cycle and returns at once.
+    /// Keeps connections to these peers open, so that a request in an election needs no handshake.
+    /// Called in every HA cycle and returns immediately.
     default void keepWarm(Collection<Peer> peers) {}
 
-    /// What a primary says to the others while the store is silent.
+    /// The request that a primary sends to the other members while the DCS is unreachable.
     ///
-    /// @param lasts for how long it counts on a consent; null when it doesn't say: one ttl
-    /// @param majority the consent of a majority is enough for it
+    /// @param lasts how long the primary relies on the consent; null for one ttl
+    /// @param majority whether the consent of a majority is sufficient
     record FailsafePing(
             MemberName name,
             String connUrl,
@@ -48,13 +48,15 @@ public interface PeerClient extends AutoCloseable {
         }
     }
 
-    /// What a member says that wants to take over where a majority decides.
+    /// A vote request in quorum failsafe mode.
     ///
-    /// @param lasts how long a vote binds
+    /// @param lasts how long a vote is binding
     record Candidacy(MemberName name, Duration lasts) {}
 
     sealed interface Consent {
-        /// @param position the peer's WAL position; null when it doesn't say
+        /// The peer accepted the request.
+        ///
+        /// @param position the peer's WAL position; null if not reported
         record Accepted(@Nullable Lsn position) implements Consent {}
 
         record Denied(String reason) implements Consent {}

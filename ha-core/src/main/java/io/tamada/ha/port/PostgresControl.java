@@ -11,73 +11,73 @@ import io.tamada.ha.time.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The local PostgreSQL, as the engine needs it.
+/// The engine's interface to the local PostgreSQL instance.
 ///
-/// [#look], [#apply] and [#divergenceFrom] are called from the engine's thread and come back by
-/// their deadline; [#run] is called from a background thread, one task at a time, and ends early
-/// when that thread is interrupted; [#fence] may be called from any thread at any time. None throws
-/// for what the world does.
+/// [#look], [#apply] and [#divergenceFrom] run on the engine thread and return by their deadline.
+/// [#run] runs on a background thread, one task at a time, and ends early if that thread is
+/// interrupted. [#fence] may be called from any thread at any time. External failures are returned
+/// as results, not thrown.
 public interface PostgresControl extends AutoCloseable {
 
-    /// One look at what the server is doing. Costs one short query when it runs.
+    /// Probes the server. This costs one short query if the server is running.
     LocalPostgres look(Deadline by) throws InterruptedException;
 
-    /// What is wrong with the disks under the data, as far as it is known right now: comes back at
-    /// once, and never touches them. Null when nothing is known to be wrong.
+    /// Returns the currently known storage fault; null if there is none. Returns immediately and
+    /// performs no disk I/O.
     default @Nullable StorageFault storageFault() {
         return null;
     }
 
-    /// What a standby needs next and its source hasn't got any more, as far as it is known right
-    /// now: comes back at once. Null when nothing is known to be missing.
+    /// Returns the WAL that a standby needs and its upstream has removed; null if none is known to
+    /// be missing. Returns immediately.
     default @Nullable MissingWal missingWal() {
         return null;
     }
 
-    /// What the last [#look] found out about the data directory. Returns at once.
+    /// Returns what the last [#look] found about the data directory. Returns immediately.
     default DataFacts dataFacts() {
         return DataFacts.NONE;
     }
 
-    /// What the last [#look] found out about connections, progress and replication. Returns at
-    /// once.
+    /// Returns what the last [#look] found about connections, progress and replication. Returns
+    /// immediately.
     default ServerHealth health() {
         return ServerHealth.UNKNOWN;
     }
 
-    /// What is wrong around the server though it may well run, such as a setting that it doesn't
-    /// take: each a sentence for operators. Comes back at once.
+    /// Returns messages about problems that need not stop the server, such as a rejected setting.
+    /// They are published as alarms, so each should state the action to take. Returns immediately.
     default List<String> problems() {
         return List.of();
     }
 
-    /// Whether there is data that no agent has managed so far, neither this one nor a Patroni: its
-    /// server is not ours yet. Looks at files alone.
+    /// Whether the data directory has never been managed by this agent or by Patroni. Checks only
+    /// files.
     default boolean wasNeverManaged() {
         return false;
     }
 
-    /// Does short work.
+    /// Runs a short operation.
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException;
 
-    /// Does long work, and returns when it is over. An interrupt cancels it: child processes are
-    /// stopped, and the result is [TaskResult.Cancelled].
+    /// Runs a long task to completion. An interrupt cancels it: child processes are stopped, and
+    /// the result is [TaskResult.Cancelled].
     TaskResult run(PostgresTask task, TaskProgress progress);
 
-    /// Asks the source whether the local data can follow it.
+    /// Checks whether the local data can follow the source.
     Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException;
 
-    /// Makes sure that no client can commit any more: stops the server at once, by force if it must
-    /// be, whatever task runs.
+    /// Ensures that no client can commit by stopping the server immediately, by force if necessary,
+    /// even while a task is running.
     ///
-    /// @return true when it is certain that no postmaster of this data directory lives
+    /// @return true if it is certain that no postmaster is running on this data directory
     boolean fence(Deadline by);
 
-    /// Tells when the postmaster exits or the WAL stream breaks, so that the engine looks at once.
-    /// A hint, as ever.
+    /// Registers a callback for when the postmaster exits or the WAL stream breaks, so that the
+    /// engine probes immediately. The call is only a hint.
     Subscription onChange(Runnable wakeUp);
 
-    /// Lets go of connections and threads. The server goes on.
+    /// Releases connections and threads. The server keeps running.
     @Override
     void close();
 }

@@ -4,36 +4,37 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Upstream;
 
-/// Short work on the local PostgreSQL: done at once, within the deadline of one decision.
+/// A short operation on the local PostgreSQL instance that completes within the deadline of one
+/// decision.
 public sealed interface PostgresOrder {
 
-    /// Writes configuration that follows from the settings, reloads if needed, notes what needs a
-    /// restart.
+    /// Writes the configuration for these settings, reloads if necessary, and records changes that
+    /// require a restart.
     record Configure(ClusterSettings settings) implements PostgresOrder {}
 
-    /// Points a running standby at its source. [OrderResult.NeedsRestart] when a reload can't do
-    /// it.
+    /// Sets the upstream of a running standby. Returns [OrderResult.NeedsRestart] if a reload is
+    /// not sufficient.
     record Follow(Upstream upstream, boolean leading) implements PostgresOrder {}
 
-    /// Sets `synchronous_standby_names`; empty text clears it.
+    /// Sets `synchronous_standby_names`. An empty string clears it.
     record SetSynchronousStandbys(String value) implements PostgresOrder {}
 
-    /// Brings the replication slots in line.
+    /// Creates, drops and advances replication slots to match the plan.
     record SyncSlots(SlotPlan plan) implements PostgresOrder {}
 
-    /// Finds out whether the leader keeps what this standby's copies of logical slots need.
+    /// Checks whether the leader retains what this standby's copies of logical slots need.
     ///
-    /// @param feedbackSlot the leader's physical slot through which this standby, or the one that
-    ///   it streams from, tells it what it needs
+    /// @param feedbackSlot the leader's physical slot that receives feedback from this standby or
+    ///   its upstream
     record ProveSlots(Upstream leader, String feedbackSlot) implements PostgresOrder {}
 
-    /// Begins a checkpoint on a thread of its own and returns at once.
+    /// Starts a checkpoint on a separate thread and returns immediately.
     record StartCheckpoint() implements PostgresOrder {}
 
-    /// Lets a paused replay go on.
+    /// Resumes paused WAL replay.
     record ResumeReplay() implements PostgresOrder {}
 
-    /// Takes note of the role that the lease gives the running server: configuration of that role,
-    /// `on_role_change`.
+    /// Applies the role that the lease gives the running server: writes the configuration for that
+    /// role and runs `on_role_change`.
     record AssumeRole(MemberRole role) implements PostgresOrder {}
 }

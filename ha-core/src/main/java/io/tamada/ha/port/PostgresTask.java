@@ -6,14 +6,15 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Long work on the local PostgreSQL. At most one runs at a time, in the background; the policy
-/// watches it.
+/// A long operation on the local PostgreSQL instance. At most one runs at a time, in the
+/// background, while the policy monitors it.
 public sealed interface PostgresTask {
 
-    /// What operators see while it runs.
+    /// Returns the title that operators see while the task runs.
     String title();
 
-    /// Makes a new cluster in the empty data directory (`initdb` or a custom method) and starts it.
+    /// Creates a new cluster in the empty data directory, with `initdb` or a custom method, and
+    /// starts it.
     record Initialize() implements PostgresTask {
         @Override
         public String title() {
@@ -21,7 +22,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Users, rights and scripts, once a new cluster accepts connections.
+    /// Creates roles, grants privileges and runs scripts once a new cluster accepts connections.
     record FinishBootstrap() implements PostgresTask {
         @Override
         public String title() {
@@ -29,7 +30,8 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Stops what a failed bootstrap left, and moves its data aside with the suffix `.failed`.
+    /// Stops the server of a failed bootstrap and renames its data directory with the suffix
+    /// `.failed`.
     record DiscardBootstrap() implements PostgresTask {
         @Override
         public String title() {
@@ -37,10 +39,10 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Copies the data from somewhere else into the data directory, replacing what is there.
+    /// Copies the data from a source into the data directory, replacing its contents.
     ///
     /// @param source [Upstream#none()] for methods that need no running source
-    /// @param baseBackupOnly no other method than the built-in one
+    /// @param baseBackupOnly whether to use only the built-in method
     record Clone(Upstream source, boolean baseBackupOnly) implements PostgresTask {
         @Override
         public String title() {
@@ -62,7 +64,7 @@ public sealed interface PostgresTask {
 
     /// Starts the stopped server as a standby.
     ///
-    /// @param leading it is to be the standby leader
+    /// @param leading whether it is the standby leader
     record StartStandby(Upstream upstream, boolean leading, Duration timeout)
             implements PostgresTask {
         @Override
@@ -73,23 +75,23 @@ public sealed interface PostgresTask {
 
     /// Stops the server.
     ///
-    /// @param checkpoint a checkpoint first, while clients still work, so that the stop itself is
-    ///   short
-    /// @param timeout when to go on to a harder way of stopping; null for never
+    /// @param checkpoint whether to run a checkpoint first, while clients are still served, to
+    ///   shorten the shutdown
+    /// @param timeout when to escalate to a more forceful shutdown; null for never
     record Stop(Mode mode, boolean checkpoint, @Nullable Duration timeout, Reason reason)
             implements PostgresTask {
 
         public enum Mode {
-            /// Ends sessions, writes a shutdown checkpoint, ships all WAL.
+            /// Terminates sessions, writes a shutdown checkpoint and sends all WAL.
             FAST,
-            /// Ends at once, as in a crash.
+            /// Terminates immediately, as in a crash.
             IMMEDIATE
         }
 
         public enum Reason {
             SWITCHOVER,
-            /// Clients wait for no longer than the timeout; so the checkpoint beforehand, during
-            /// which they still write, may take its time.
+            /// The timeout limits only client downtime. It does not apply to the preceding
+            /// checkpoint, during which clients still write.
             BOUNDED_SWITCHOVER,
             DEMOTION,
             STORE_SILENT,
@@ -116,9 +118,9 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Stops and starts the server in its present role.
+    /// Restarts the server in its current role.
     ///
-    /// @param upstream a standby's new source; null to keep the present one
+    /// @param upstream the new upstream of a standby; null to keep the current one
     record Restart(@Nullable Upstream upstream, Duration timeout) implements PostgresTask {
         @Override
         public String title() {
@@ -126,7 +128,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Ends recovery. The lease is asked again just before the point of no return.
+    /// Promotes the standby. The lease is checked again just before the irreversible step.
     record Promote(HeldLease lease, Duration timeout) implements PostgresTask {
         @Override
         public String title() {
@@ -134,7 +136,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Undoes what the local timeline has beyond the fork, by `pg_rewind`.
+    /// Runs `pg_rewind` to undo local changes after the fork point.
     record Rewind(Upstream source) implements PostgresTask {
         @Override
         public String title() {
@@ -144,8 +146,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Lets a crashed server recover in single-user mode, so that its data can be compared and
-    /// rewound.
+    /// Runs crash recovery in single-user mode, so that the data can be compared and rewound.
     record CrashRecovery() implements PostgresTask {
         @Override
         public String title() {
@@ -153,7 +154,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Copies logical slots from the leader; restarts the standby.
+    /// Copies logical slots from the leader and restarts the standby.
     record CopyLogicalSlots(Upstream leader, Set<String> slots) implements PostgresTask {
         public CopyLogicalSlots {
             slots = Set.copyOf(slots);
@@ -165,7 +166,7 @@ public sealed interface PostgresTask {
         }
     }
 
-    /// Stops the server at once and clones again.
+    /// Stops the server immediately and clones the data again.
     record Reinitialize(Upstream source, boolean baseBackupOnly) implements PostgresTask {
         @Override
         public String title() {

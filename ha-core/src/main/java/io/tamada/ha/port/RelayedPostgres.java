@@ -11,13 +11,15 @@ import io.tamada.ha.time.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes everything on to another control of the same server, to be overridden where something is
-/// to happen besides or instead.
+/// Forwards all calls to another [PostgresControl]. Subclasses override methods to add or replace
+/// behavior.
 public class RelayedPostgres implements PostgresControl {
 
     private final PostgresControl server;
 
-    /// @param server is closed with this
+    /// Creates a forwarding control.
+    ///
+    /// @param server the delegate, which is closed with this object
     public RelayedPostgres(PostgresControl server) {
         this.server = server;
     }

@@ -7,23 +7,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which replication slots should exist here.
+/// The replication slots that should exist on this member.
 ///
-/// @param wanted by slot name
-/// @param ignored slots to leave alone
-/// @param keepUnknown nothing is dropped that isn't wanted: in pause, and where slots are merely
-///   behind
-/// @param cleanXmin a leader is known: an inactive slot that holds back vacuum is stale
+/// @param wanted the desired slots, by name
+/// @param ignored the slots to leave unchanged
+/// @param keepUnknown whether to keep slots that are not in the plan, as in maintenance mode or
+///   when slots only need advancing
+/// @param cleanXmin whether a leader is known, so that an inactive slot that holds back vacuum is
+///   stale
 public record SlotPlan(
         Map<String, Wanted> wanted,
         List<SlotDefinition.Matcher> ignored,
         boolean keepUnknown,
         boolean cleanXmin) {
 
+    /// A desired slot.
+    ///
     /// @param definition physical or logical
-    /// @param position where to advance an inactive slot to; null when unknown. A logical slot that
-    ///   has a position is never created from scratch
-    /// @param expectedActive a consumer is to be connected, so the slot advances by itself
+    /// @param position the position to advance an inactive slot to; null if unknown. A logical slot
+    ///   that has a position is never created from scratch
+    /// @param expectedActive whether a consumer should be connected, which advances the slot
     public record Wanted(
             SlotDefinition definition, @Nullable Lsn position, boolean expectedActive) {}
 
@@ -32,12 +35,12 @@ public record SlotPlan(
         ignored = List.copyOf(ignored);
     }
 
-    /// The same plan, by which no slot that isn't wanted is dropped.
+    /// Returns this plan, changed to keep slots that are not in it.
     public SlotPlan keepingUnknown() {
         return new SlotPlan(wanted, ignored, true, cleanXmin);
     }
 
-    /// The same slots, wherever they are.
+    /// Returns this plan without target positions.
     public SlotPlan withoutPositions() {
         Map<String, Wanted> anywhere = new HashMap<>();
         wanted.forEach((name, slot) ->

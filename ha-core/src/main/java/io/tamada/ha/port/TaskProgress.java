@@ -2,19 +2,20 @@ package io.tamada.ha.port;
 
 import io.tamada.ha.model.PostgresState;
 
-/// Where a running task tells how far it is.
+/// Receives progress reports from a running task.
 public interface TaskProgress {
 
-    /// The state that the member publishes meanwhile.
+    /// Sets the state that the member publishes during the task.
     void state(PostgresState state);
 
-    /// A sentence for people: phase, percent, rate.
+    /// Sets a human-readable progress message, such as the phase, percentage and rate.
     void detail(String text);
 
-    /// A running server is told to stop as soon as this returns. Until then it serves its clients.
+    /// Called just before a running server is stopped. The server serves clients until this
+    /// returns.
     default void beforeStop() throws InterruptedException {}
 
-    /// Tells nobody.
+    /// Discards all reports.
     TaskProgress SILENT =
             new TaskProgress() {
                 @Override

@@ -2,10 +2,12 @@ package io.tamada.ha.port;
 
 import org.jspecify.annotations.Nullable;
 
-/// How a task ended.
+/// The result of a task.
 public sealed interface TaskResult {
 
-    /// @param note what operators should know of it all the same; null for nothing
+    /// The task succeeded.
+    ///
+    /// @param note additional information for operators; null for none
     record Succeeded(@Nullable String note) implements TaskResult {
         @Override
         public String toString() {
@@ -13,11 +15,13 @@ public sealed interface TaskResult {
         }
     }
 
-    /// @param problem a sentence for operators
-    /// @param retry true when trying the same again may help
+    /// The task failed.
+    ///
+    /// @param problem a message for operators
+    /// @param retry whether a retry may succeed
     record Failed(String problem, boolean retry) implements TaskResult {}
 
-    /// It still starts when its time is over: not ready, not dead.
+    /// The server was still starting when the timeout expired.
     record StillStarting() implements TaskResult {}
 
     record Cancelled() implements TaskResult {}

@@ -1,6 +1,6 @@
 package io.tamada.ha.port;
 
-/// Starts threads. A port, so that a simulation can run them one at a time under its own clock.
+/// Starts threads. A simulation can replace this to run threads one at a time under its own clock.
 @FunctionalInterface
 public interface Threads {
 
@@ -13,11 +13,11 @@ public interface Threads {
 
         boolean isAlive();
 
-        /// Waits until it has ended or the time is over.
+        /// Waits until the thread terminates or the timeout expires.
         boolean join(java.time.Duration atMost) throws InterruptedException;
     }
 
-    /// Virtual threads of this JVM.
+    /// Returns an implementation that uses virtual threads.
     static Threads virtual() {
         return (name, body) -> {
             Thread thread = Thread.ofVirtual().name(name).start(body);

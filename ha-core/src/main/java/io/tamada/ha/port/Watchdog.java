@@ -3,49 +3,50 @@ package io.tamada.ha.port;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Something outside this process that stops the machine or the server when this process hangs.
+/// An external fencing mechanism that stops the host or the server if this process hangs.
 public interface Watchdog extends AutoCloseable {
 
-    /// Arms it, or confirms that it is armed, for a lease of this length.
+    /// Arms the watchdog for a lease of this duration, or confirms that it is armed.
     ///
-    /// @return false when a watchdog is required and can't be had
+    /// @return false if a required watchdog is unavailable
     boolean activate(Duration ttl, Duration loopWait);
 
-    /// The lease was granted or renewed, or all others consent: nothing may be writable from this
-    /// reading of the elapsed clock on. Comes from several threads, before it is armed as well.
+    /// Sets the monotonic time from which PostgreSQL must not accept writes. Called when the lease
+    /// is granted or renewed, or failsafe consent is obtained. May be called from several threads,
+    /// and before the watchdog is armed.
     void keepAlive(long edgeNanos);
 
-    /// In every turn in which there is something to guard. What counts from the last word, as a
-    /// device of the machine does, begins anew within the edge that it knows: the store may be
-    /// silent, and the lease runs on.
+    /// Called in every HA cycle in which fencing is needed. A watchdog that counts down from its
+    /// last keepalive, such as a device, restarts its timer up to the known lease expiry. The lease
+    /// remains valid even if the DCS is unreachable.
     default void engineTurns() {}
 
-    /// Until when what an earlier agent has armed lets the server go on.
+    /// Returns until when a watchdog armed by a previous agent lets the server run.
     ///
-    /// @return a reading of the elapsed clock; null when nothing is armed
+    /// @return a reading of the monotonic clock; null if nothing is armed
     default @Nullable Long inheritedUntilNanos() {
         return null;
     }
 
-    /// Disarms it: nothing here is writable any more, or nobody is to interfere. Often called when
-    /// nothing is armed.
+    /// Disarms the watchdog, because the server accepts no writes or the cluster is paused. Often
+    /// called when it is not armed.
     void disable();
 
-    /// True unless a watchdog is required and can't be had.
+    /// Returns false if a required watchdog is unavailable.
     boolean isHealthy();
 
-    /// Whether it would stop the server or the machine now. False for one that is switched off or
-    /// could not be started.
+    /// Whether it would currently stop the server or the host. False if it is turned off or failed
+    /// to start.
     default boolean isFencing() {
         return true;
     }
 
-    /// The agent ends. What is armed stays armed: it was not disabled because something may still
-    /// be writable.
+    /// Called when the agent terminates. An armed watchdog stays armed, because the server may
+    /// still accept writes.
     @Override
     void close();
 
-    /// Two of them, each of which is told everything.
+    /// Combines two watchdogs, both of which receive every call.
     static Watchdog both(Watchdog first, Watchdog second) {
         return new Watchdog() {
             @Override
@@ -96,7 +97,7 @@ public interface Watchdog extends AutoCloseable {
         };
     }
 
-    /// No watchdog at all.
+    /// No watchdog.
     Watchdog NONE =
             new Watchdog() {
                 @Override

@@ -1,4 +1,4 @@
-/// What the engine needs from the world around it: PostgreSQL, peers, time, threads.
+/// The interfaces through which the engine uses PostgreSQL, peers, the watchdog and threads.
 @NullMarked
 package io.tamada.ha.port;
 

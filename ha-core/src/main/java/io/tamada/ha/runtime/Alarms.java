@@ -18,26 +18,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts together the alarm that a member publishes, and logs it when it changes. Of the engine's
-/// thread alone.
+/// Assembles the alarm that a member publishes, and logs it when it changes. Used only by the
+/// engine thread.
 final class Alarms {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
-    /// How long a failed copy is reported; the member may do well without it.
+    /// How long a failed reinitialization is reported. The member may work correctly without it.
     private static final Duration FAILED_COPY = Duration.ofHours(1);
 
-    /// An alarm names no more of the server's problems; the log has them all.
+    /// The maximum number of server problems in an alarm. The log has all of them.
     private static final int PROBLEMS_MAX = 3;
 
-    /// An alarm that comes and goes with each retry is logged no more often than this.
+    /// The minimum interval for logging the same alarm, which may recur with each retry.
     private static final Duration LOG_AGAIN = Duration.ofMinutes(1);
 
     private @Nullable FailedCopy failedCopy;
     private String logged = "";
     private long loggedNanos;
 
-    /// @param asked it was to replace the data, at an operator's request
+    /// @param asked whether the copy was a reinitialization of existing data
     private record FailedCopy(String problem, boolean asked, long atNanos) {}
 
     void copyBegins() {
@@ -54,10 +54,10 @@ final class Alarms {
         }
     }
 
-    /// Causes come first, then their consequences.
+    /// Lists causes before their consequences.
     ///
-    /// @param problems what the server's manager reports
-    /// @return null when all is well
+    /// @param problems the problems that the PostgreSQL control reports
+    /// @return null if there is no alarm
     @Nullable String of(
             Observation seen, Step step, LocalPostgres postgres, List<String> problems) {
         List<String> all = new ArrayList<>();
@@ -66,7 +66,7 @@ final class Alarms {
         String connections = ConnectionRules.alarm(seen);
         add(all, connections);
         boolean explained = !all.isEmpty();
-        // One that keeps the server down is among them already.
+        // A problem that prevents startup is already included.
         String named = String.join("; ", all);
         List<String> more = problems.stream().filter(p -> !named.contains(p)).toList();
         all.addAll(more.subList(0, Math.min(more.size(), PROBLEMS_MAX)));

@@ -6,34 +6,37 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.StoreAnswer;
 import java.lang.System.Logger.Level;
 
-/// The log lines that users of Patroni alert on, with Patroni's text and level. They precede the
-/// agent's own line.
+/// The log lines that Patroni users alert on, with Patroni's exact text and level. They precede the
+/// agent's own line, which carries the rule ID.
 final class CompatibleLog {
 
-    private static final System.Logger LOG = System.getLogger("io.tamada.ha");
+    private final System.Logger log;
+    private final System.Logger critical;
 
-    /// `System.Logger` has no level above ERROR. The agent prints what is logged here as CRITICAL.
-    private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
+    /// @param critical receives the lines that Patroni logs as CRITICAL, a level that
+    ///   `System.Logger` does not have
+    CompatibleLog(System.Logger log, System.Logger critical) {
+        this.log = log;
+        this.critical = critical;
+    }
 
-    private CompatibleLog() {}
-
-    static void write(Observation seen, Rule rule) {
+    void write(Observation seen, Rule rule) {
         ClusterView view =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView read)
                         ? read
                         : ClusterView.EMPTY;
         if (seen.store() instanceof StoreAnswer.Silent) {
-            LOG.log(Level.ERROR, "Error communicating with DCS");
+            log.log(Level.ERROR, "Error communicating with DCS");
         }
         switch (rule) {
             case DUPLICATE_NAME ->
-                    CRITICAL.log(
+                    critical.log(
                             Level.ERROR,
                             "Can't start; there is already a node named '"
                                     + seen.me().name()
                                     + "' running");
             case FOREIGN_DATA ->
-                    CRITICAL.log(
+                    critical.log(
                             Level.ERROR,
                             "system ID mismatch, node "
                                     + seen.me().name()
@@ -42,12 +45,12 @@ final class CompatibleLog {
                                     + " != "
                                     + seen.postgres().systemId());
             case PRIMARY_FIRST ->
-                    LOG.log(
+                    log.log(
                             Level.ERROR,
                             "No initialize key in DCS and PostgreSQL is running as replica, aborting start");
-            case LEASE_GONE -> LOG.log(Level.ERROR, "failed to update leader lock");
+            case LEASE_GONE -> log.log(Level.ERROR, "failed to update leader lock");
             case CLONE_FAILED ->
-                    LOG.log(
+                    log.log(
                             Level.ERROR,
                             view.isLeaderless()
                                     ? "failed to bootstrap (without leader)"
@@ -55,30 +58,30 @@ final class CompatibleLog {
                                             + view.leaderName()
                                             + "'");
             case REWIND_FAILED, CLONE_AFTER_REWIND_FAILED ->
-                    LOG.log(
+                    log.log(
                             Level.ERROR,
                             "Failed to rewind from healthy primary: " + view.leaderName());
             case PRE_PROMOTE_FAILED ->
-                    LOG.log(
+                    log.log(
                             Level.WARNING,
                             "Releasing the leader key voluntarily because the pre-promote script failed");
             case NO_RACE_WITHOUT_WATCHDOG ->
-                    LOG.log(Level.WARNING, "Watchdog device is not usable");
+                    log.log(Level.WARNING, "Watchdog device is not usable");
             case FENCE_OLD_TIMELINE ->
-                    LOG.log(
+                    log.log(
                             Level.WARNING,
                             "My timeline "
                                     + seen.postgres().timeline()
                                     + " is behind last known cluster timeline "
                                     + view.timeline());
             case START_CRASHED_PRIMARY, RELEASE_CRASHED, START_FAILED, DOWN_IN_PAUSE ->
-                    LOG.log(Level.WARNING, "Postgresql is not running.");
+                    log.log(Level.WARNING, "Postgresql is not running.");
             case FENCE_STALE_PRIMARY ->
-                    LOG.log(
+                    log.log(
                             Level.INFO,
                             "demoting self because I do not have the lock and I was a leader");
             default -> {
-                // The agent's own line says it.
+                // The agent's own line is sufficient.
             }
         }
     }

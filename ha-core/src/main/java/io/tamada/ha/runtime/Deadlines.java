@@ -8,26 +8,27 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How long each call of the engine may block. While this member may accept writes, none reaches
-/// past the moment at which PostgreSQL has to be stopped.
+/// Computes the deadlines of the engine's blocking calls. While this member may accept writes, no
+/// deadline extends past the time at which PostgreSQL must be stopped.
 final class Deadlines {
 
     private static final Duration SHORTEST = Duration.ofMillis(200);
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration PROBE = Duration.ofSeconds(2);
     private static final Duration PEERS = Duration.ofSeconds(2);
     private static final Duration STORE = Duration.ofSeconds(5);
 
     private final TimeSource time;
-    private final Supplier<@Nullable Long> edge;
+    private final Supplier<@Nullable Long> expiry;
 
-    /// @param edge until when this member may accept writes; null when it may not
-    Deadlines(TimeSource time, Supplier<@Nullable Long> edge) {
+    /// @param expiry until when this member may accept writes; null if it may not
+    Deadlines(TimeSource time, Supplier<@Nullable Long> expiry) {
         this.time = time;
-        this.edge = edge;
+        this.expiry = expiry;
     }
 
-    /// For a question to the store. When there is no answer the others are asked whether this
-    /// member may go on: they need time for it, or at least half of what is left.
+    /// Returns the deadline of a DCS request. If the request fails, the peers are asked for
+    /// failsafe consent, so the deadline reserves their timeout or half of the remaining time,
+    /// whichever is less.
     Deadline store(ClusterSettings settings) {
         Duration most = shortest(settings, STORE);
         Duration left = left(settings);
@@ -39,8 +40,8 @@ final class Deadlines {
         return Deadline.after(time, most).within(atLeast(SHORTEST, atLeast(half, own)));
     }
 
-    Deadline look(ClusterSettings settings) {
-        return within(shortest(settings, LOOK), settings);
+    Deadline probe(ClusterSettings settings) {
+        return within(shortest(settings, PROBE), settings);
     }
 
     Deadline peers(ClusterSettings settings) {
@@ -61,9 +62,10 @@ final class Deadlines {
                 : Deadline.after(time, atMost).within(atLeast(SHORTEST, left));
     }
 
-    /// How long it is until PostgreSQL has to be stopped; null when nothing is writable here.
+    /// Returns the time until PostgreSQL must be stopped; null if this member may not accept
+    /// writes.
     private @Nullable Duration left(ClusterSettings settings) {
-        Long until = edge.get();
+        Long until = expiry.get();
         return until == null
                 ? null
                 : Duration.ofNanos(until - time.nanos())

@@ -32,34 +32,39 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Does one decision, and says what came of it.
+/// Executes one decision and reports its outcome.
 final class DecisionExecutor {
 
     private static final Duration FENCE = Duration.ofSeconds(5);
 
-    private final World world;
+    private final EngineContext context;
     private boolean unfenced;
     private final Observer observer;
     private final TaskSlot tasks;
     private final Requests requests;
-    private final Pledges pledges;
+    private final FailsafeVoteState voteState;
 
     DecisionExecutor(
-            World world, Observer observer, TaskSlot tasks, Requests requests, Pledges pledges) {
-        this.world = world;
+            EngineContext context,
+            Observer observer,
+            TaskSlot tasks,
+            Requests requests,
+            FailsafeVoteState voteState) {
+        this.context = context;
         this.observer = observer;
         this.tasks = tasks;
         this.requests = requests;
-        this.pledges = pledges;
+        this.voteState = voteState;
     }
 
-    /// @return the evidence for the next round of this turn
+    /// @return the evidence for the next round of this HA cycle
     Evidence execute(Decision decision, Observation seen) throws InterruptedException {
         Evidence evidence = seen.evidence();
         Outcome outcome =
                 switch (decision) {
                     case Decision.AskPeers ask -> {
-                        evidence = evidence.withPeers(world.peers().ask(ask.peers(), peers(seen)));
+                        evidence =
+                                evidence.withPeers(context.peers().ask(ask.peers(), peers(seen)));
                         yield Outcome.NONE;
                     }
                     case Decision.AskConsent ask -> {
@@ -74,13 +79,13 @@ final class DecisionExecutor {
                         evidence =
                                 evidence.withDivergence(
                                         source,
-                                        world.postgres().divergenceFrom(source, peers(seen)));
+                                        context.postgres().divergenceFrom(source, peers(seen)));
                         yield Outcome.NONE;
                     }
                     case Decision.Coordinate(_, CoordinationStep step) -> coordinate(step, seen);
                     case Decision.Operate(_, var order) -> {
                         observer.postgresChanged();
-                        yield new Outcome.OfOrder(world.postgres().apply(order, deadline(seen)));
+                        yield new Outcome.OfOrder(context.postgres().apply(order, deadline(seen)));
                     }
                     case Decision.Begin begin -> begin(begin);
                     case Decision.Cancel _ -> {
@@ -94,7 +99,8 @@ final class DecisionExecutor {
                         yield Outcome.NONE;
                     }
                     case Decision.Hold _, Decision.Exit _ ->
-                            throw new IllegalStateException("the loop itself does " + decision);
+                            throw new IllegalStateException(
+                                    "this decision must be handled by the HA loop: " + decision);
                 };
         return evidence.with(decision.rule(), outcome);
     }
@@ -114,20 +120,20 @@ final class DecisionExecutor {
     private Outcome fence() throws InterruptedException {
         observer.postgresChanged();
         tasks.cancel();
-        boolean certain = world.postgres().fence(Deadline.after(world.time(), FENCE));
+        boolean certain = context.postgres().fence(Deadline.after(context.time(), FENCE));
         var _ = tasks.awaitEnd(FENCE);
         return new Outcome.OfFence(certain);
     }
 
     private boolean guard(boolean on, Observation seen) {
         if (!on) {
-            world.watchdog().disable();
+            context.watchdog().disable();
             return true;
         }
         var timings = seen.settings().timings();
-        boolean allowed = world.watchdog().activate(timings.ttl(), timings.loopWait());
+        boolean allowed = context.watchdog().activate(timings.ttl(), timings.loopWait());
         boolean wasUnfenced = unfenced;
-        unfenced = allowed && !world.watchdog().isFencing();
+        unfenced = allowed && !context.watchdog().isFencing();
         if (unfenced && !wasUnfenced) {
             System.getLogger("io.tamada.ha")
                     .log(
@@ -137,7 +143,7 @@ final class DecisionExecutor {
         return allowed;
     }
 
-    // ---- store
+    // ---- DCS
 
     private Outcome coordinate(CoordinationStep step, Observation seen)
             throws InterruptedException {
@@ -147,14 +153,14 @@ final class DecisionExecutor {
             case CoordinationStep.Release(Lsn position) ->
                     new Outcome.OfWrite(release(position, seen));
             case CoordinationStep.Abandon() -> {
-                world.keeper().abandon();
-                pledges.standDown();
+                context.keeper().abandon();
+                voteState.withdrawCandidacy();
                 yield Outcome.NONE;
             }
             case CoordinationStep.Write(DcsEntry entry, Precondition when) ->
                     new Outcome.OfWrite(answered(write(entry, when, seen)));
             case CoordinationStep.Delete(DcsKey key, Precondition when) -> {
-                WriteResult result = world.store().delete(key, when, deadline(seen));
+                WriteResult result = context.store().delete(key, when, deadline(seen));
                 if (result.isApplied()) {
                     observer.updateView(view -> ViewUpdate.deleted(view, key));
                 }
@@ -163,11 +169,10 @@ final class DecisionExecutor {
         };
     }
 
-    /// A primary that the store doesn't answer has no time to lose: it does not ask again before it
-    /// turns to the others.
+    /// After a DCS timeout, a primary must request failsafe consent without trying the DCS again.
     private WriteResult answered(WriteResult result) {
         if (result instanceof WriteResult.Unknown(String problem)) {
-            observer.storeIsSilent(problem);
+            observer.markDcsUnreachable(problem);
         }
         return result;
     }
@@ -175,47 +180,47 @@ final class DecisionExecutor {
     private LeaseResult acquire(LeaseRequest.Mode mode, Observation seen)
             throws InterruptedException {
         Duration ttl = seen.settings().timings().ttl();
-        if (!pledges.stand(seen.now(), ttl)) {
+        if (!voteState.declareCandidacy(seen.now(), ttl)) {
             return new LeaseResult.Refused(
-                    "meanwhile this member has let a primary go on without the store");
+                    "this member gave failsafe consent to a primary in the meantime");
         }
         LeaseResult result =
-                world.keeper()
+                context.keeper()
                         .acquire(new LeaseRequest(seen.me().name(), ttl, mode), deadline(seen));
         if (result instanceof LeaseResult.Granted(LeaseGrant grant)) {
             observer.updateView(view -> ViewUpdate.leading(view, grant));
-            HeldLease lease = world.keeper().current();
+            HeldLease lease = context.keeper().current();
             if (lease != null) {
-                world.watchdog().keepAlive(lease.edgeNanos());
+                context.watchdog().keepAlive(lease.edgeNanos());
             }
-            world.renewals().post(WakeReason.LEASE);
+            context.renewals().post(WakeReason.LEASE);
         }
         if (result instanceof LeaseResult.Refused) {
-            pledges.standDown();
+            voteState.withdrawCandidacy();
         }
         if (result instanceof LeaseResult.Unknown(String problem)
                 && seen.postgres().mayAcceptWrites()) {
-            // What others have consented to may still last.
-            observer.storeIsSilent(problem);
+            // Failsafe consent may still be valid.
+            observer.markDcsUnreachable(problem);
         }
         return result;
     }
 
-    /// The position goes first: whoever takes over has to know how much there is to have.
+    /// Publishes the position first, so that the successor knows how much WAL it needs.
     private WriteResult release(@Nullable Lsn position, Observation seen)
             throws InterruptedException {
         Deadline by = deadline(seen);
         if (position != null && seen.store() instanceof StoreAnswer.Seen(var view)) {
             ClusterStatus status = view.status().withOptime(position);
-            WriteResult told =
-                    world.store().write(new DcsEntry.Status(status), Precondition.whatever(), by);
-            if (told.isApplied()) {
+            WriteResult written =
+                    context.store().write(new DcsEntry.Status(status), Precondition.whatever(), by);
+            if (written.isApplied()) {
                 observer.updateView(v -> ViewUpdate.positioned(v, position));
             }
         }
-        WriteResult result = world.keeper().release(by);
+        WriteResult result = context.keeper().release(by);
         if (result.isApplied()) {
-            pledges.standDown();
+            voteState.withdrawCandidacy();
             observer.updateView(ViewUpdate::released);
         }
         return result;
@@ -223,7 +228,7 @@ final class DecisionExecutor {
 
     private WriteResult write(DcsEntry entry, Precondition when, Observation seen)
             throws InterruptedException {
-        WriteResult result = world.store().write(entry, when, deadline(seen));
+        WriteResult result = context.store().write(entry, when, deadline(seen));
         if (result instanceof WriteResult.Applied(Revision revision)) {
             observer.updateView(view -> ViewUpdate.written(view, entry, revision));
         }
@@ -235,23 +240,23 @@ final class DecisionExecutor {
     private Map<MemberName, Consent> consents(Decision.AskConsent ask, Observation seen)
             throws InterruptedException {
         FailsafePing ping = ping(seen, ask);
-        String bound = ask.majority() ? pledges.promise(ping, ask.lasts()) : null;
-        return withOwn(world.peers().failsafe(ping, ask.peers(), peers(seen)), bound);
+        String bound = ask.majority() ? voteState.promise(ping, ask.lasts()) : null;
+        return withOwn(context.peers().failsafe(ping, ask.peers(), peers(seen)), bound);
     }
 
     private Map<MemberName, Consent> votes(Decision.AskVotes ask, Observation seen)
             throws InterruptedException {
-        Candidacy mine = new Candidacy(world.name(), ask.lasts());
-        String bound = pledges.vote(mine);
-        return withOwn(world.peers().votes(mine, ask.peers(), peers(seen)), bound);
+        Candidacy mine = new Candidacy(context.name(), ask.lasts());
+        String bound = voteState.vote(mine);
+        return withOwn(context.peers().votes(mine, ask.peers(), peers(seen)), bound);
     }
 
-    /// The answers of the others and my own.
+    /// Adds this member's own response to those of the peers.
     private Map<MemberName, Consent> withOwn(
             Map<MemberName, Consent> others, @Nullable String bound) {
         Map<MemberName, Consent> all = new HashMap<>(others);
         all.put(
-                world.name(),
+                context.name(),
                 bound == null ? new Consent.Accepted(null) : new Consent.Denied(bound));
         return all;
     }

@@ -23,73 +23,85 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The threads of an agent: one takes the turns, one renews the lease. Everything else hands over
-/// and returns.
+/// Runs the two threads of an agent: the HA loop and the lease renewer. Calls from other threads
+/// queue their work and return.
 public final class Engine {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
-    private static final long NEWS_OF_MEMBERS_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MEMBER_REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /// After this many turns in a row that ended in a bug the engine gives up, which fences.
-    private static final int BUGS_MAX = 5;
+    /// After this many consecutive HA cycles with an internal error, the engine fences PostgreSQL
+    /// and exits.
+    private static final int ERRORS_MAX = 5;
 
-    /// The exit code after errors of our own. A new start may well go better, unlike after 1, with
-    /// which the policy refuses what it found.
+    /// The exit code after internal errors. A restart may help, unlike after exit code 1, with
+    /// which the policy rejects the state it found.
     private static final int FAILED = 4;
 
-    /// The exit code of an engine that was cut off.
+    /// The exit code of an aborted engine.
     private static final int ABORTED = 1;
 
-    private static final Duration AFTER_BUG = Duration.ofSeconds(1);
+    private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
 
-    /// How long a task that was cancelled may take to clean up when the agent ends.
+    /// How long a cancelled task may take to clean up when the agent terminates.
     private static final Duration TASK_ENDS = Duration.ofSeconds(5);
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(10);
 
-    private final World world;
+    private final EngineContext context;
     private final Observer observer;
     private final TaskSlot tasks;
-    private final Pledges pledges;
+    private final FailsafeVoteState voteState;
     private final Requests requests = new Requests();
     private final Journal journal;
-    private final StatusBoard board;
+    private final StatusPublisher statusPublisher;
     private final HaLoop loop;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
-    private final AtomicLong newsOfMembersAt;
+    private final AtomicLong memberRefreshAt;
 
     /// The next change of a member key is this leader's own renewal.
     private final AtomicBoolean ownHeartbeat = new AtomicBoolean();
 
-    private volatile long lastTurnNanos;
+    private volatile long lastCycleNanos;
     private volatile boolean leaving;
-    private volatile @Nullable Thread turning;
+    private volatile @Nullable Thread loopOwner;
     private volatile Threads.@Nullable Running loopThread;
     private volatile Threads.@Nullable Running renewerThread;
 
-    public Engine(World world, MemberSettings member, String software) {
-        this.world = world;
-        this.tasks = new TaskSlot(world.postgres(), world.threads(), world.time(), world.mailbox());
-        this.journal = new Journal(world.journal());
-        this.pledges = new Pledges(world.name(), world.time());
-        this.observer = new Observer(world, member, tasks, requests, pledges);
-        this.board = new StatusBoard(world, observer, tasks, journal, software);
-        this.loop = new HaLoop(world, observer, tasks, requests, pledges, journal, board);
-        this.lastTurnNanos = world.time().nanos();
-        this.newsOfMembersAt = new AtomicLong(world.time().nanos());
+    public Engine(EngineContext context, MemberSettings member, String software) {
+        this.context = context;
+        this.tasks =
+                new TaskSlot(
+                        context.postgres(), context.threads(), context.time(), context.mailbox());
+        this.journal = new Journal(context.journal());
+        this.voteState = new FailsafeVoteState(context.name(), context.time());
+        this.observer = new Observer(context, member, tasks, requests, voteState);
+        this.statusPublisher = new StatusPublisher(context, observer, tasks, journal, software);
+        this.loop =
+                new HaLoop(
+                        context,
+                        observer,
+                        tasks,
+                        requests,
+                        voteState,
+                        journal,
+                        statusPublisher,
+                        new DecisionLog());
+        this.lastCycleNanos = context.time().nanos();
+        this.memberRefreshAt = new AtomicLong(context.time().nanos());
     }
 
     public void start() {
         if (loopThread != null) {
-            throw new IllegalStateException("started twice");
+            throw new IllegalStateException("the agent has already been started");
         }
         LeaseRenewer renewer =
                 new LeaseRenewer(
-                        world,
+                        context,
                         new LeaseRenewer.Loop() {
                             @Override
-                            public long lastTurnNanos() {
-                                return lastTurnNanos;
+                            public long lastCycleNanos() {
+                                return lastCycleNanos;
                             }
 
                             @Override
@@ -109,10 +121,10 @@ public final class Engine {
 
                             @Override
                             public void renewed() {
-                                if (world.store().capabilities().expiry()
+                                if (context.store().capabilities().expiry()
                                         == DcsCapabilities.Expiry.STORE) {
                                     ownHeartbeat.set(true);
-                                    world.mailbox().post(WakeReason.HEARTBEAT);
+                                    context.mailbox().post(WakeReason.HEARTBEAT);
                                 }
                             }
 
@@ -121,50 +133,53 @@ public final class Engine {
                                 return observer.settings().timings().ttl();
                             }
                         });
-        renewerThread = world.threads().start("tamada-lease", renewer::run);
-        loopThread = world.threads().start("tamada-loop", this::run);
+        renewerThread = context.threads().start("tamada-lease", renewer::run);
+        loopThread = context.threads().start("tamada-loop", this::run);
     }
 
-    // ---- the loop's thread
+    // ---- HA loop thread
 
     private void run() {
-        turning = Thread.currentThread();
+        loopOwner = Thread.currentThread();
         int code = FAILED;
-        try (Subscription _ = world.store().watch(this::hint);
-                Subscription _ = world.postgres().onChange(this::postgresChanged)) {
-            code = FirstContact.isMade(world, observer) ? turns() : 0;
+        try (Subscription _ = context.store().watch(this::hint);
+                Subscription _ = context.postgres().onChange(this::postgresChanged)) {
+            code = InitialDcsWait.await(context, observer) ? runCycles() : 0;
         } catch (InterruptedException _) {
             code = ABORTED;
-            // Ended from outside. This thread has only to close what there is, in peace.
+            // Aborted. This thread only has to close its resources.
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.ERROR, "the engine has ended by an internal error", e);
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "The HA engine terminated because of an internal error",
+                    e);
         } finally {
             end(code);
         }
     }
 
     private void postgresChanged() {
-        world.mailbox().post(WakeReason.POSTGRES_CHANGED);
+        context.mailbox().post(WakeReason.POSTGRES_CHANGED);
     }
 
-    private int turns() throws InterruptedException {
-        int bugs = 0;
+    private int runCycles() throws InterruptedException {
+        int errors = 0;
         while (true) {
             try {
-                Integer code = loop.turn();
-                lastTurnNanos = world.time().nanos();
-                bugs = 0;
+                Integer code = loop.runCycle();
+                lastCycleNanos = context.time().nanos();
+                errors = 0;
                 if (code != null) {
                     return code;
                 }
             } catch (RuntimeException | Error e) {
-                bugs++;
+                errors++;
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "internal error in turn " + bugs + " of " + BUGS_MAX,
+                        "Internal error in the HA cycle, attempt " + errors + " of " + ERRORS_MAX,
                         e);
-                if (bugs >= BUGS_MAX) {
-                    fenceAfterBugs();
+                if (errors >= ERRORS_MAX) {
+                    fenceAfterErrors();
                     return FAILED;
                 }
                 pause();
@@ -172,19 +187,19 @@ public final class Engine {
         }
     }
 
-    /// Whatever arrives meanwhile is seen by the next turn, which looks at everything.
+    /// Wake-ups during the pause can be discarded, because the next cycle observes everything.
     private void pause() throws InterruptedException {
-        long until = world.time().nanos() + AFTER_BUG.toNanos();
-        while (until - world.time().nanos() > 0) {
-            var _ = world.mailbox().await(until);
+        long until = context.time().nanos() + AFTER_ERROR.toNanos();
+        while (until - context.time().nanos() > 0) {
+            var _ = context.mailbox().await(until);
         }
     }
 
-    /// An engine that can't decide must not leave a server writable that nobody watches.
-    private void fenceAfterBugs() {
+    /// An engine that cannot decide must not leave a writable server unsupervised.
+    private void fenceAfterErrors() {
         if (observer.mayAcceptWrites() && !observer.settings().paused()) {
             tasks.cancel();
-            var _ = world.postgres().fence(Deadline.after(world.time(), Duration.ofSeconds(5)));
+            var _ = context.postgres().fence(Deadline.after(context.time(), Duration.ofSeconds(5)));
         }
     }
 
@@ -194,56 +209,57 @@ public final class Engine {
             renewer.interrupt();
         }
         tasks.cancel();
-        requests.refuseAll("the agent is ending");
+        requests.refuseAll("the agent is shutting down");
         awaitTask();
-        close(world.peers()::close);
-        close(world.store()::close);
-        close(world.watchdog()::close);
-        close(world.postgres()::close);
+        close(context.peers()::close);
+        close(context.store()::close);
+        close(context.watchdog()::close);
+        close(context.postgres()::close);
         ended.complete(code);
     }
 
-    /// Programs that a task has started must not outlive the agent: the next one would find them at
-    /// work on its data.
+    /// A task's child processes must not outlive the agent, or the next agent would find them
+    /// modifying its data.
     private void awaitTask() {
         try {
             var _ = tasks.awaitEnd(TASK_ENDS);
         } catch (InterruptedException _) {
-            // Twice told to end: then it has to do without.
+            // Interrupted again: terminate without waiting.
         }
     }
 
-    /// What can't be closed is no reason to leave the rest open, or the end untold.
+    /// A failure to close one component must not prevent closing the others or reporting
+    /// termination.
     private static void close(Runnable part) {
         try {
             part.run();
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.WARNING, "a part of the agent could not be closed", e);
+            LOG.log(System.Logger.Level.WARNING, "Failed to close a component of the agent", e);
         }
     }
 
-    /// Which hints of the store are worth a look. What members write about themselves in every turn
-    /// is not, except to a leader, who has to make room for newcomers. It asks the store for that
-    /// at most once a second, and else goes by what its watch has delivered.
+    /// Decides which DCS hints start an HA cycle. Routine member key updates do not, except on the
+    /// leader, which must prepare for new members. The leader reads the DCS for these at most once
+    /// per second, and otherwise uses the state from its watch.
     private void hint(Hint hint) {
         switch (hint) {
             case LEADER, CONFIG, FAILOVER, SYNC, CONNECTION, OTHER ->
-                    world.mailbox().post(WakeReason.STORE_CHANGED);
+                    context.mailbox().post(WakeReason.STORE_CHANGED);
             case MEMBERS -> {
-                long now = world.time().nanos();
-                long last = newsOfMembersAt.get();
-                boolean leads = world.keeper().current() != null;
+                long now = context.time().nanos();
+                long last = memberRefreshAt.get();
+                boolean leads = context.keeper().current() != null;
                 if (!leads && observer.expectsHeartbeat(now)) {
-                    world.mailbox().post(WakeReason.HEARTBEAT);
+                    context.mailbox().post(WakeReason.HEARTBEAT);
                 } else if (leads && !ownHeartbeat.getAndSet(false)) {
                     boolean due =
-                            now - last > NEWS_OF_MEMBERS_NANOS
-                                    && newsOfMembersAt.compareAndSet(last, now);
-                    world.mailbox().post(due ? WakeReason.STORE_CHANGED : WakeReason.HEARTBEAT);
+                            now - last > MEMBER_REFRESH_NANOS
+                                    && memberRefreshAt.compareAndSet(last, now);
+                    context.mailbox().post(due ? WakeReason.STORE_CHANGED : WakeReason.HEARTBEAT);
                 }
             }
             case STATUS -> {
-                // Positions: the next turn reads them.
+                // The next cycle reads the positions.
             }
         }
     }
@@ -253,14 +269,14 @@ public final class Engine {
     public void leave() {
         leaving = true;
         observer.leave();
-        world.mailbox().post(WakeReason.SHUTDOWN);
+        context.mailbox().post(WakeReason.SHUTDOWN);
     }
 
-    /// Aborts, but lets a shutdown that was asked for finish first.
+    /// Aborts the engine, but first lets a requested shutdown finish.
     public void close() {
         if (leaving && loopThread != null) {
-            if (Thread.currentThread().equals(turning)) {
-                // A listener: the shutdown can only go on when it returns.
+            if (Thread.currentThread().equals(loopOwner)) {
+                // Called from a listener. The shutdown can continue only after it returns.
                 return;
             }
             boolean finished =
@@ -291,37 +307,37 @@ public final class Engine {
     public void reload(MemberSettings member) {
         observer.use(member);
         loop.reconfigure();
-        world.mailbox().post(WakeReason.RELOAD);
+        context.mailbox().post(WakeReason.RELOAD);
     }
 
     public HaStatus status() {
-        return board.status();
+        return statusPublisher.status();
     }
 
-    /// The snapshot of a turn that began after this call, or the last one when that takes longer
-    /// than `atMost`.
+    /// Returns the snapshot of an HA cycle that started after this call, or the last snapshot after
+    /// `atMost`.
     public HaStatus freshStatus(Duration atMost) throws InterruptedException {
-        return board.fresh(atMost, () -> world.mailbox().post(WakeReason.REQUEST));
+        return statusPublisher.fresh(atMost, () -> context.mailbox().post(WakeReason.REQUEST));
     }
 
     public CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request) {
         CompletionStage<OperatorRequest.Outcome> answer = requests.add(request);
-        world.mailbox().post(WakeReason.REQUEST);
+        context.mailbox().post(WakeReason.REQUEST);
         return answer;
     }
 
-    /// Lets a primary go on without the store.
+    /// Gives failsafe consent to a primary.
     ///
-    /// @return null when it may, else why not
+    /// @return null if consent is given; otherwise the reason for refusal
     public @Nullable String promise(FailsafePing ping, Duration lasts) {
-        return pledges.promise(ping, lasts);
+        return voteState.promise(ping, lasts);
     }
 
-    /// Lets a candidate take over.
+    /// Votes for a candidate.
     ///
-    /// @return null when it may, else why not
+    /// @return null if the vote is given; otherwise the reason for refusal
     public @Nullable String vote(Candidacy candidacy) {
-        return pledges.vote(candidacy);
+        return voteState.vote(candidacy);
     }
 
     public List<JournalEntry> journal(int most) {
@@ -333,6 +349,6 @@ public final class Engine {
     }
 
     public Subscription listen(HaListener listener) {
-        return board.listen(listener);
+        return statusPublisher.listen(listener);
     }
 }

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What was seen, decided, and came of it: the newest entries, in memory. The very newest with all
-/// that they were decided from.
+/// The in-memory journal of recent observations, decisions and outcomes. The newest entries also
+/// keep their complete input.
 ///
-/// What is done in every turn is noted only when it ends otherwise than the last time, so that it
-/// does not crowd out the rest.
+/// A routine decision is recorded only when its outcome changes, so that it does not displace other
+/// entries.
 final class Journal {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
@@ -41,7 +41,7 @@ final class Journal {
         sequence = entries.isEmpty() ? 0 : entries.getLast().sequence();
     }
 
-    /// Done in every turn, or so often that it says nothing.
+    /// Whether the rule fires in every cycle, or too often to be informative.
     static boolean isRoutine(Rule rule) {
         return switch (rule) {
             case GUARD,
@@ -59,7 +59,7 @@ final class Journal {
         };
     }
 
-    /// Notes a decision. A decision like the one before only counts up.
+    /// Records a decision. A repeated decision only increments the count.
     synchronized void note(Observation seen, Step step, String outcome) {
         Rule rule = step.decision().rule();
         counts.merge(rule.label(), 1L, Long::sum);
@@ -77,7 +77,7 @@ final class Journal {
                 new JournalEntry(
                         ++sequence,
                         seen.wall(),
-                        Phrases.seen(seen),
+                        JournalText.seen(seen),
                         rule.label(),
                         step.says(),
                         step.because(),
@@ -90,7 +90,7 @@ final class Journal {
         try {
             sink.note(decision);
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.WARNING, "the journal could not be told", e);
+            LOG.log(System.Logger.Level.WARNING, "Failed to write a journal entry", e);
         }
     }
 

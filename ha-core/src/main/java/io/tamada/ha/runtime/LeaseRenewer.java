@@ -10,61 +10,61 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Renews the lease on a thread of its own, so that whatever the loop waits for does not cost it.
+/// Renews the lease on a separate thread, so that a blocked HA loop does not lose it.
 ///
-/// It renews only while the loop has finished a turn recently: a hung engine has to lose the lease.
-/// It is also the second line: when the time is about to end for which this member may accept
-/// writes, by its lease or by the others' consent, and PostgreSQL may still accept them, it stops
-/// it itself. A lease that the store refuses to renew leaves the loop a moment to see to it.
+/// It renews only if the loop has completed a cycle recently, because a hung engine must lose the
+/// lease. It is also the second line of defense: if the lease or failsafe consent is about to
+/// expire and PostgreSQL may still accept writes, it fences PostgreSQL. After a refused renewal it
+/// gives the loop a short time to act first.
 final class LeaseRenewer {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
     private static final Duration IDLE = Duration.ofHours(1);
     private static final Duration FENCE = Duration.ofSeconds(2);
 
-    /// A store under load may need it.
+    /// A DCS under load may need this long.
     private static final Duration SHORTEST_CALL = Duration.ofMillis(200);
 
-    /// How long the loop has after a refusal. Another may lead already, so it is short; but where
-    /// only the key was lost, that is enough to take it again and go on.
+    /// How long the loop has to act after a refusal. This is short because another member may
+    /// already be the leader. If only the key was lost, it is enough to reacquire the key.
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(1);
 
-    /// What the loop lets the renewer know.
+    /// The state that the HA loop shares with the renewer.
     interface Loop {
-        /// When the last turn ended.
-        long lastTurnNanos();
+        /// Returns when the last cycle ended.
+        long lastCycleNanos();
 
-        /// PostgreSQL may accept writes, and has to be entitled to.
+        /// Whether PostgreSQL may accept writes and needs a lease or consent for that.
         boolean needsEntitlement();
 
-        /// The others let this member lead without the store until then; 0 for never.
+        /// Returns when failsafe consent expires; 0 for none.
         long consentUntilNanos();
 
-        /// The others wait until then if the leader key vanishes; 0 for never.
+        /// Returns until when the other members wait if the leader key disappears; 0 for never.
         default long graceUntilNanos() {
             return 0;
         }
 
-        /// The lease was renewed, which the others have to see.
+        /// Called after a renewal, which must be published to the other members.
         default void renewed() {}
 
         Duration ttl();
     }
 
-    private final World world;
+    private final EngineContext context;
     private final LeaseKeeper keeper;
     private final TimeSource time;
     private final Loop loop;
 
-    /// When nothing may be writable any more; null when nobody has to see to that.
+    /// When PostgreSQL must no longer accept writes; null if there is no such deadline.
     private @Nullable Long end;
 
     private long fencedEnd;
 
-    LeaseRenewer(World world, Loop loop) {
-        this.world = world;
-        this.keeper = world.keeper();
-        this.time = world.time();
+    LeaseRenewer(EngineContext context, Loop loop) {
+        this.context = context;
+        this.keeper = context.keeper();
+        this.time = context.time();
         this.loop = loop;
     }
 
@@ -72,26 +72,26 @@ final class LeaseRenewer {
     void run() {
         try {
             while (true) {
-                long next = turnOrRetry();
-                var _ = world.renewals().await(next);
+                long next = stepOrRetry();
+                var _ = context.renewals().await(next);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// Whatever breaks, this thread goes on: nobody else does its work.
-    private long turnOrRetry() throws InterruptedException {
+    /// This thread must survive any error, because no other thread does its work.
+    private long stepOrRetry() throws InterruptedException {
         try {
-            return turn();
+            return step();
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.ERROR, "internal error while the lease was renewed", e);
+            LOG.log(System.Logger.Level.ERROR, "Internal error while renewing the leader lease", e);
             return time.nanos() + retry().toNanos();
         }
     }
 
-    /// @return when to be called again
-    private long turn() throws InterruptedException {
+    /// @return when to run again
+    private long step() throws InterruptedException {
         HeldLease lease = keeper.current();
         long now = time.nanos();
         Long until = endAsOf(lease, now);
@@ -101,7 +101,7 @@ final class LeaseRenewer {
         }
         long fenceAt = until - LeaseMargins.GUARD.toNanos();
         if (fenceAt - now <= 0) {
-            secondLine(until);
+            fenceBeforeExpiry(until);
             if (until - now <= 0) {
                 end = null;
             }
@@ -114,18 +114,18 @@ final class LeaseRenewer {
         if (now - keeper.renewalDueNanos() < 0) {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
-        if (now - loop.lastTurnNanos() > loop.ttl().toNanos()) {
+        if (now - loop.lastCycleNanos() > loop.ttl().toNanos()) {
             return Math.min(now + retry().toNanos(), guardAt);
         }
         return renew(guardAt);
     }
 
-    /// The end moves on with every renewal and every consent. One that has passed still counts, for
-    /// this thread may be late, too: the machine slept, or had no time for it. A lease that was
-    /// given back before its end leaves nothing to watch.
+    /// The deadline advances with every renewal and consent. A past deadline still applies, because
+    /// this thread may be late after a host suspend or CPU starvation. A lease that was released
+    /// before its expiry leaves no deadline.
     private @Nullable Long endAsOf(@Nullable HeldLease lease, long now) {
         if (lease != null) {
-            return Observer.edgeNanos(lease, loop.consentUntilNanos());
+            return Observer.expiryNanos(lease, loop.consentUntilNanos());
         }
         boolean refused = keeper.wasRefused();
         long consent = loop.consentUntilNanos();
@@ -144,10 +144,11 @@ final class LeaseRenewer {
         HeldLease before = keeper.current();
         HeldLease shorter = keeper.shorten();
         if (shorter != null && !shorter.equals(before)) {
-            // Should this process end before the answer comes, the guard goes by the new ttl.
+            // If this process exits before the response arrives, the lease guard must use the new
+            // ttl.
             publish(shorter);
         }
-        return switch (keeper.renew(patience(guardAt))) {
+        return switch (keeper.renew(timeout(guardAt))) {
             case LeaseResult.Granted _ -> {
                 HeldLease renewed = keeper.current();
                 if (renewed != null) {
@@ -161,7 +162,7 @@ final class LeaseRenewer {
                 if (keeper.wasRefused()) {
                     end = last + LeaseMargins.GUARD.toNanos();
                 }
-                world.mailbox().post(WakeReason.LEASE);
+                context.mailbox().post(WakeReason.LEASE);
                 yield last;
             }
             case LeaseResult.Unknown _ -> Math.min(asked + retry().toNanos(), guardAt);
@@ -169,17 +170,17 @@ final class LeaseRenewer {
     }
 
     private void publish(HeldLease lease) {
-        world.watchdog().keepAlive(Observer.edgeNanos(lease, loop.consentUntilNanos()));
+        context.watchdog().keepAlive(Observer.expiryNanos(lease, loop.consentUntilNanos()));
     }
 
-    /// An answer that was lost on its way never comes. So no call takes more than half of what is
-    /// left, and a store that is back in time is asked again.
-    private Deadline patience(long guardAt) {
+    /// A response may be lost. Each call therefore uses at most half of the remaining time, which
+    /// allows a retry if the DCS recovers in time.
+    private Deadline timeout(long guardAt) {
         Duration left = Duration.ofNanos(guardAt - time.nanos());
         Duration most = loop.ttl().dividedBy(3);
         Duration half = left.dividedBy(2);
-        Duration patience = half.compareTo(SHORTEST_CALL) < 0 ? left : half;
-        return Deadline.after(time, patience.compareTo(most) < 0 ? patience : most);
+        Duration timeout = half.compareTo(SHORTEST_CALL) < 0 ? left : half;
+        return Deadline.after(time, timeout.compareTo(most) < 0 ? timeout : most);
     }
 
     private Duration retry() {
@@ -187,7 +188,7 @@ final class LeaseRenewer {
         return tenth.compareTo(Duration.ofSeconds(1)) < 0 ? tenth : Duration.ofSeconds(1);
     }
 
-    private void secondLine(long until) {
+    private void fenceBeforeExpiry(long until) {
         if (fencedEnd == until || !loop.needsEntitlement()) {
             return;
         }
@@ -195,14 +196,14 @@ final class LeaseRenewer {
         LOG.log(
                 System.Logger.Level.WARNING,
                 keeper.wasRefused()
-                        ? "the lease is lost and the engine has not acted: stopping PostgreSQL by force"
-                        : "the lease ends and the engine has not acted: stopping PostgreSQL by force");
-        boolean certain = world.postgres().fence(Deadline.after(time, FENCE));
+                        ? "The leader lease was lost and the HA loop has not reacted: stopping PostgreSQL by force"
+                        : "The leader lease is about to expire and the HA loop has not reacted: stopping PostgreSQL by force");
+        boolean certain = context.postgres().fence(Deadline.after(time, FENCE));
         if (!certain) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "PostgreSQL could not be stopped before the lease ended");
+                    "Failed to stop PostgreSQL before the leader lease expired; stop it manually to prevent split-brain");
         }
-        world.mailbox().post(WakeReason.LEASE);
+        context.mailbox().post(WakeReason.LEASE);
     }
 }

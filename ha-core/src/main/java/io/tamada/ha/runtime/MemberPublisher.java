@@ -14,19 +14,19 @@ import java.time.Duration;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the others about this member, and keeps its session with the store alive.
+/// Publishes the member key and keeps the DCS session alive.
 ///
-/// What changed in kind is written at once; what merely advanced, like a WAL position or a copy,
-/// once per `loop_wait`.
+/// State changes are written immediately. Progress, such as a WAL position or a running copy, is
+/// written once per `loop_wait`.
 final class MemberPublisher {
 
     private static final ConfigDocument NO_PROGRESS =
             ConfigDocument.of(Collections.singletonMap(MemberStatus.PROGRESS, null));
 
-    /// A session is never left so near its end that a store that is slow to answer would cost it.
+    /// The session is renewed at least this long before it expires, to tolerate a slow DCS.
     private static final Duration RESERVE = Duration.ofSeconds(10);
 
-    /// Turns come a little later than they should.
+    /// The allowance for cycles that start late.
     private static final Duration LATE = Duration.ofMillis(500);
 
     private final DistributedConfigStore store;
@@ -43,9 +43,9 @@ final class MemberPublisher {
         this.time = time;
     }
 
-    /// @param view what the store showed in this turn
-    /// @param now what there is to tell
-    /// @param leads renewals of the lease keep the session already
+    /// @param view the DCS state in this cycle
+    /// @param now the status to publish
+    /// @param leads whether lease renewals already keep the session alive
     void publish(
             ClusterView view,
             MemberStatus now,
@@ -55,7 +55,7 @@ final class MemberPublisher {
             Deadline by)
             throws InterruptedException {
         if (!leads && hasSession() && endsSoon(ttl, loopWait) && !isKept(ttl, by)) {
-            // Nobody answers: all of it is tried again in the next turn.
+            // The DCS is unreachable. Retry in the next cycle.
             return;
         }
         boolean missing = view.member(now.name()) == null;
@@ -69,13 +69,13 @@ final class MemberPublisher {
         }
     }
 
-    /// False where the store lets nothing expire.
+    /// False if keys in this DCS do not expire.
     private boolean hasSession() {
         return store.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
     }
 
-    /// Whether the session would have too little time left in the next turn, or is of another
-    /// length than it is to be.
+    /// Whether the session would have too little time left in the next cycle, or its ttl has
+    /// changed.
     private boolean endsSoon(Duration ttl, Duration loopWait) {
         if (!ttl.equals(keptFor)) {
             return true;
@@ -93,7 +93,7 @@ final class MemberPublisher {
                 && !now.equals(published);
     }
 
-    /// What is written at once when it changes.
+    /// Returns the fields that are published immediately when they change.
     private static MemberStatus standing(MemberStatus status) {
         return status.toBuilder()
                 .position(null)
@@ -111,7 +111,7 @@ final class MemberPublisher {
         publishedAt = at;
     }
 
-    /// @return false when the store did not answer
+    /// @return false if the DCS did not respond
     private boolean isKept(Duration ttl, Deadline by) throws InterruptedException {
         long at = time.nanos();
         WriteResult kept = store.keepSession(ttl, by);
@@ -119,7 +119,7 @@ final class MemberPublisher {
             return false;
         }
         if (kept instanceof WriteResult.Refused) {
-            // The old session was lost, and the entry with it; writing it anew opens the next one.
+            // The session and the member key were lost. Writing the key again opens a new session.
             published = null;
         } else {
             keptAt = at;

@@ -20,19 +20,19 @@ import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Looks once per turn: one read of the store, one look at PostgreSQL, again only after something
-/// was done to them.
+/// Collects the observation. Each HA cycle reads the DCS and probes PostgreSQL once, and again only
+/// after an action on them.
 ///
-/// A turn that only time has brought about begins with what the store has told anyway, if it tells
-/// of changes. That is good enough to leave everything as it is, and for little else: before
-/// anything is done that others rely on, the store is [asked][#confirm()].
+/// A routine cycle starts with the cached state of a DCS that pushes changes. That is sufficient
+/// only for decisions that change little or nothing. Before any action that other members rely on,
+/// the state is [read again][#confirm()].
 final class Observer {
 
-    private final World world;
+    private final EngineContext context;
     private final Deadlines deadlines;
     private final TaskSlot tasks;
     private final Requests requests;
-    private final Pledges pledges;
+    private final FailsafeVoteState voteState;
 
     private volatile MemberSettings me;
     private volatile boolean leaving;
@@ -46,36 +46,41 @@ final class Observer {
     private volatile ClusterSettings settings;
     private StoreAnswer store = new StoreAnswer.Silent("not read yet");
     private boolean postgresStale = true;
-    private volatile LocalPostgres postgres = new LocalPostgres.NoData("not looked at yet");
+    private volatile LocalPostgres postgres = new LocalPostgres.NoData("not probed yet");
     private @Nullable ClusterView lastView;
     private long lastViewNanos;
     private @Nullable Instant lastViewWall;
 
-    Observer(World world, MemberSettings me, TaskSlot tasks, Requests requests, Pledges pledges) {
-        this.world = world;
+    Observer(
+            EngineContext context,
+            MemberSettings me,
+            TaskSlot tasks,
+            Requests requests,
+            FailsafeVoteState voteState) {
+        this.context = context;
         this.me = me;
         this.tasks = tasks;
         this.requests = requests;
-        this.pledges = pledges;
-        this.deadlines = new Deadlines(world.time(), this::edgeNanos);
-        this.ownConfig = world.ownConfig();
+        this.voteState = voteState;
+        this.deadlines = new Deadlines(context.time(), this::expiryNanos);
+        this.ownConfig = context.ownConfig();
         this.settings = ClusterSettings.of(ownConfig);
     }
 
-    /// Begins a turn.
+    /// Starts an HA cycle.
     ///
-    /// @param routine nothing has happened, it was merely time for another look
-    void newTurn(boolean routine) throws InterruptedException {
+    /// @param routine whether only the timer or a heartbeat triggered it
+    void beginCycle(boolean routine) throws InterruptedException {
         postgresStale = true;
-        // A watch does not show a DCS that hangs, and consent has to be asked for early.
+        // A watch does not detect a hung DCS, and failsafe consent must be requested early.
         boolean mayNeedConsent =
-                settings.failsafe() != FailsafeMode.OFF && world.keeper().current() != null;
+                settings.failsafe() != FailsafeMode.OFF && context.keeper().current() != null;
         read(!routine || mayNeedConsent);
     }
 
-    /// Makes sure that what is known of the store is of this turn.
+    /// Ensures that the DCS state was read in this cycle.
     ///
-    /// @return false when it was already; else there is to be a new look
+    /// @return false if it already was; true if a new observation is needed
     boolean confirm() throws InterruptedException {
         if (confirmed) {
             return false;
@@ -87,18 +92,19 @@ final class Observer {
     private void read(boolean anew) throws InterruptedException {
         confirmed = anew;
         Deadline by = deadlines.store(settings);
-        long asked = world.time().nanos();
-        switch (anew ? world.store().read(by) : world.store().readRecent(by)) {
+        long asked = context.time().nanos();
+        switch (anew ? context.store().read(by) : context.store().readRecent(by)) {
             case ReadResult.Seen(ClusterView view) -> {
                 store = new StoreAnswer.Seen(view);
                 seen(view, asked);
             }
-            case ReadResult.Unknown(String problem) -> storeIsSilent(problem);
+            case ReadResult.Unknown(String problem) -> markDcsUnreachable(problem);
         }
     }
 
-    /// It was asked in vain: to ask once more in this turn would only put off what has to be done.
-    void storeIsSilent(String problem) {
+    /// Records a failed DCS request. Another request in this cycle would only delay the necessary
+    /// action.
+    void markDcsUnreachable(String problem) {
         store = new StoreAnswer.Silent(problem);
         confirmed = true;
     }
@@ -106,63 +112,64 @@ final class Observer {
     private void seen(ClusterView view, long asked) {
         lastView = view;
         lastViewNanos = asked;
-        lastViewWall = world.time().wall();
+        lastViewWall = context.time().wall();
         if (view.config() != null && !view.config().value().equals(ownConfig)) {
             ownConfig = view.config().value();
             settings = ClusterSettings.of(ownConfig);
-            world.keeper().useTtl(settings.timings().ttl());
+            context.keeper().useTtl(settings.timings().ttl());
         }
     }
 
-    Observation look(Memory memory, Evidence evidence) throws InterruptedException {
-        // The task first: what it has done is there when the server is looked at after its end.
+    Observation observe(Memory memory, Evidence evidence) throws InterruptedException {
+        // Read the task first, so that a probe after its end sees its effects.
         TaskView task = tasks.view();
         if (postgresStale || task instanceof TaskView.Ended) {
-            postgres = world.postgres().look(deadlines.look(settings));
+            postgres = context.postgres().look(deadlines.probe(settings));
             postgresStale = false;
         }
-        // Before the promises are looked at: one that is missing here counts as later.
-        long now = world.time().nanos();
-        forgetWhatIsOld(now);
+        // Read the clock before the promises, so that any promise missing here has a later
+        // timestamp.
+        long now = context.time().nanos();
+        discardStaleView(now);
         return new Observation(
                 me,
                 settings,
                 ownConfig,
                 store,
-                world.store().capabilities(),
+                context.store().capabilities(),
                 postgres,
-                world.keeper().current(),
-                world.keeper().wasRefused(),
+                context.keeper().current(),
+                context.keeper().wasRefused(),
                 task,
                 requests.pending(),
-                world.watchdog().isHealthy(),
-                world.postgres().storageFault(),
-                world.postgres().missingWal(),
-                world.postgres().dataFacts(),
-                world.postgres().health(),
-                pledges.toAnother(),
+                context.watchdog().isHealthy(),
+                context.postgres().storageFault(),
+                context.postgres().missingWal(),
+                context.postgres().dataFacts(),
+                context.postgres().health(),
+                voteState.promiseToAnother(),
                 leaving,
                 evidence,
                 memory,
                 now,
-                world.time().wall());
+                context.time().wall());
     }
 
-    /// This machine may have stood still since it read the store. After a ttl another may have led,
-    /// and be gone: the key that it sees free, or its own, would tell nothing.
-    private void forgetWhatIsOld(long now) {
+    /// The host may have been suspended since it read the DCS. Within one ttl another member may
+    /// have become the leader and failed, so an older view of the leader key proves nothing.
+    private void discardStaleView(long now) {
         if (store instanceof StoreAnswer.Seen
                 && now - lastViewNanos > settings.timings().ttl().toNanos()) {
-            store = new StoreAnswer.Silent("what it said is older than a lease lasts");
+            store = new StoreAnswer.Silent("the last response is older than ttl");
         }
     }
 
-    /// Something was done to PostgreSQL: the next look is a new one.
+    /// Forces a new probe after an action on PostgreSQL.
     void postgresChanged() {
         postgresStale = true;
     }
 
-    /// A write of our own was applied.
+    /// Updates the view after this member's own write was applied.
     void updateView(UnaryOperator<ClusterView> change) {
         if (store instanceof StoreAnswer.Seen(ClusterView view)) {
             ClusterView next = change.apply(view);
@@ -171,19 +178,20 @@ final class Observer {
         }
     }
 
-    /// Takes over what other threads need of the policy's memory.
+    /// Copies the parts of the policy's memory that other threads need.
     void remember(Memory memory) {
         consentUntilNanos = memory.consentUntilNanos();
         graceUntilNanos = memory.graceUntilNanos();
         heartbeat = memory.heartbeat();
     }
 
-    /// The others wait until then if the leader key vanishes; 0 for never.
+    /// Returns until when the other members wait if the leader key disappears; 0 for never.
     long graceUntilNanos() {
         return graceUntilNanos;
     }
 
-    /// Whether a change of a member key may be the leader's next renewal, which has to be timed.
+    /// Whether a change of a member key may be the leader's next renewal, whose time must be
+    /// recorded.
     boolean expectsHeartbeat(long now) {
         Heartbeat last = heartbeat;
         return last != null && now - last.nextNanos() >= 0;
@@ -193,20 +201,20 @@ final class Observer {
         return consentUntilNanos;
     }
 
-    /// Until when this member leads: by its lease, or by the others' consent where that lasts
-    /// longer; null when it has neither.
-    @Nullable Long edgeNanos() {
-        HeldLease lease = world.keeper().current();
+    /// Returns when this member's leadership expires: the later of its lease and failsafe consent.
+    /// Null if it has neither.
+    @Nullable Long expiryNanos() {
+        HeldLease lease = context.keeper().current();
         long consent = consentUntilNanos;
         if (lease == null) {
             long until = consent != 0 ? consent : graceUntilNanos;
             return until == 0 ? null : Long.valueOf(until);
         }
-        return edgeNanos(lease, consent);
+        return expiryNanos(lease, consent);
     }
 
-    /// @param consentUntilNanos 0 for never
-    static long edgeNanos(HeldLease lease, long consentUntilNanos) {
+    /// @param consentUntilNanos 0 for none
+    static long expiryNanos(HeldLease lease, long consentUntilNanos) {
         return consentUntilNanos != 0 && consentUntilNanos - lease.edgeNanos() > 0
                 ? consentUntilNanos
                 : lease.edgeNanos();
@@ -264,10 +272,10 @@ final class Observer {
         return tasks.view();
     }
 
-    /// PostgreSQL accepts writes, or a task makes it do so: as far as is known at this moment, in
-    /// the middle of a turn as well. For any thread.
+    /// Whether PostgreSQL accepts writes or a task is about to make it do so, according to the
+    /// latest information, even during a cycle. Thread-safe.
     boolean mayAcceptWrites() {
-        // The task first: when its end has been taken note of, the server was looked at since.
+        // Read the task first: once its end has been processed, the server has been probed again.
         PostgresTask task =
                 switch (tasks.view()) {
                     case TaskView.Idle() -> null;

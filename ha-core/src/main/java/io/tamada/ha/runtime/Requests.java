@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Operators' requests between the threads that bring them and the loop that answers.
+/// Passes operator requests from the calling threads to the HA loop.
 final class Requests {
 
     private static final int MOST = 16;
@@ -29,7 +29,9 @@ final class Requests {
         }
         if (waiting.size() >= MOST) {
             return CompletableFuture.completedFuture(
-                    refused(OperatorRequest.Reason.BUSY, "too many requests are waiting already"));
+                    refused(
+                            OperatorRequest.Reason.BUSY,
+                            "too many requests are pending; try again later"));
         }
         Waiting entry =
                 new Waiting(new PendingRequest(++lastId, request), new CompletableFuture<>());
@@ -51,8 +53,8 @@ final class Requests {
                 });
     }
 
-    /// A task was begun for this request. A reinitialize is answered at once, others when the task
-    /// ends.
+    /// Records that a task was started for this request. A reinitialize is answered immediately,
+    /// and other requests when the task ends.
     synchronized void begun(long id) {
         waiting.stream()
                 .filter(w -> w.pending().id() == id)
@@ -75,7 +77,7 @@ final class Requests {
         underway = null;
     }
 
-    /// Nobody answers any more: not what waits, and not what comes yet.
+    /// Refuses all pending and future requests.
     synchronized void refuseAll(String why) {
         OperatorRequest.Outcome stopping = refused(OperatorRequest.Reason.STOPPING, why);
         ended = stopping;

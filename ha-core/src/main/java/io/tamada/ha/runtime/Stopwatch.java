@@ -4,13 +4,13 @@ import io.tamada.ha.TurnTimes;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 
-/// Measures what turns spend their time on. Of the engine's thread alone.
+/// Measures the time spent in each phase of the HA cycle. Used only by the engine thread.
 final class Stopwatch {
 
     private final TimeSource time;
     private long last;
-    private long turns;
-    private long looking;
+    private long cycles;
+    private long observing;
     private long deciding;
     private long acting;
     private long publishing;
@@ -19,13 +19,13 @@ final class Stopwatch {
         this.time = time;
     }
 
-    void turnBegins() {
-        turns++;
+    void cycleStarted() {
+        cycles++;
         last = time.nanos();
     }
 
-    void looked() {
-        looking += lap();
+    void observed() {
+        observing += lap();
     }
 
     void decided() {
@@ -48,8 +48,8 @@ final class Stopwatch {
 
     TurnTimes times() {
         return new TurnTimes(
-                turns,
-                Duration.ofNanos(looking),
+                cycles,
+                Duration.ofNanos(observing),
                 Duration.ofNanos(deciding),
                 Duration.ofNanos(acting),
                 Duration.ofNanos(publishing));

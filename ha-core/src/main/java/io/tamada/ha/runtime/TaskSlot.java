@@ -14,12 +14,13 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The one long task, on a thread of its own.
+/// Runs the single background task on its own thread.
 final class TaskSlot {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
-    /// One run of a task. Its thread writes result and progress; the loop reads.
+    /// One execution of a task. Its thread writes the result and progress, and the HA loop reads
+    /// them.
     private static final class Run implements TaskProgress {
         final PostgresTask task;
         final long sinceNanos;
@@ -58,14 +59,14 @@ final class TaskSlot {
         this.mailbox = mailbox;
     }
 
-    /// Begins a task.
+    /// Starts a task.
     ///
-    /// @throws IllegalStateException when one runs, which the policy must never ask for
+    /// @throws IllegalStateException if a task is running, which the policy must prevent
     void begin(PostgresTask task) {
         Run before = current.get();
         if (before != null && before.result == null) {
             throw new IllegalStateException(
-                    "asked to begin " + task + " while " + before.task + " runs");
+                    "cannot start " + task + " while " + before.task + " is running");
         }
         Run run = new Run(task, time.nanos());
         current.set(run);
@@ -77,8 +78,11 @@ final class TaskSlot {
         try {
             result = postgres.run(run.task, run);
         } catch (RuntimeException | Error e) {
-            // An Error, too: a task whose end nobody hears of would be in the way for ever.
-            LOG.log(System.Logger.Level.ERROR, "task " + run.task.title() + " broke", e);
+            // Catch Error too: a task that never reports its end would block all later tasks.
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "Task " + run.task.title() + " failed with an internal error",
+                    e);
             result = new TaskResult.Failed("internal error: " + e, false);
         }
         if (result instanceof TaskResult.Failed(String problem, _)) {
@@ -88,7 +92,7 @@ final class TaskSlot {
         mailbox.post(WakeReason.TASK_ENDED);
     }
 
-    /// Asks the running task to end early.
+    /// Cancels the running task.
     void cancel() {
         Run run = current.get();
         Threads.Running thread = run == null ? null : run.thread;
@@ -98,7 +102,7 @@ final class TaskSlot {
         }
     }
 
-    /// How it stands. An ended task is shown until [#forget].
+    /// Returns the state of the task. An ended task is reported until [#forget] is called.
     TaskView view() {
         Run run = current.get();
         if (run == null) {
@@ -111,7 +115,7 @@ final class TaskSlot {
                 : new TaskView.Ended(run.task, result);
     }
 
-    /// The ended task was taken note of.
+    /// Discards an ended task after it has been processed.
     void forget(TaskView.Ended seen) {
         Run run = current.get();
         if (run != null && run.result != null && run.task.equals(seen.task())) {

@@ -13,8 +13,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
 
-/// Brings a view up to date with a write of our own that the store applied, so that it need not be
-/// read again.
+/// Applies this member's own successful write to a view, which avoids another DCS read.
 final class ViewUpdate {
 
     private ViewUpdate() {}

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The mailbox of a real process: a set of reasons under a lock.
+/// The production mailbox: a set of wake-up reasons guarded by a lock.
 public final class WakeUpQueue implements Mailbox {
 
-    /// A long wait is cut into no more pieces than this.
+    /// The maximum number of slices in a long wait.
     private static final int SLICES_MAX = 60;
 
     private final TimeSource time;
@@ -20,8 +20,8 @@ public final class WakeUpQueue implements Mailbox {
     private final Condition arrived = lock.newCondition();
     private final EnumSet<WakeReason> waiting = EnumSet.noneOf(WakeReason.class);
 
-    /// @param slice a wait is cut into pieces of this length, so that time the machine was
-    ///   suspended for is noticed; each costs a little processor time
+    /// @param slice waits are split into slices of this length to detect a host suspend; each slice
+    ///   costs a little CPU time
     public WakeUpQueue(TimeSource time, Duration slice) {
         this.time = time;
         this.sliceNanos = slice.toNanos();

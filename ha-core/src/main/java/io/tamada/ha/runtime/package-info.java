@@ -1,4 +1,4 @@
-/// The machinery that looks, decides, acts and records. Not exported.
+/// The runtime that observes, decides, acts and records. Not exported.
 @NullMarked
 package io.tamada.ha.runtime;
 

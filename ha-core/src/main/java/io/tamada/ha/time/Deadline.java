@@ -2,17 +2,17 @@ package io.tamada.ha.time;
 
 import java.time.Duration;
 
-/// The moment, in a [TimeSource]'s elapsed time, by which a call has to come back.
+/// The time by which a call must return, on the monotonic clock of a [TimeSource].
 ///
-/// @param source the clock it is measured on
-/// @param atNanos the reading of that clock at which time is up
+/// @param source the clock
+/// @param atNanos the clock reading at which the deadline passes
 public record Deadline(TimeSource source, long atNanos) {
 
     public static Deadline after(TimeSource source, Duration duration) {
         return new Deadline(source, source.nanos() + duration.toNanos());
     }
 
-    /// What is left; zero once it has passed.
+    /// Returns the remaining time; zero after the deadline.
     public Duration remaining() {
         return Duration.ofNanos(Math.max(0, atNanos - source.nanos()));
     }
@@ -21,7 +21,7 @@ public record Deadline(TimeSource source, long atNanos) {
         return atNanos - source.nanos() <= 0;
     }
 
-    /// The earlier of this and `duration` from now.
+    /// Returns the earlier of this deadline and `duration` from now.
     public Deadline within(Duration duration) {
         return earlierOf(this, after(source, duration));
     }

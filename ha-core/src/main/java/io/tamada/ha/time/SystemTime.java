@@ -8,19 +8,20 @@ import java.lang.invoke.MethodHandle;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The machine's clocks: `CLOCK_BOOTTIME` where native access is granted, else `System.nanoTime`.
+/// The system clocks: `CLOCK_BOOTTIME` if native access is enabled, and otherwise
+/// `System.nanoTime`.
 ///
-/// `System.nanoTime` stands still while the machine is suspended, so a leader that wakes up would
-/// believe in a lease that the store gave away long ago; boot time goes on counting.
+/// `System.nanoTime` stops while the host is suspended, so a resumed leader could rely on a lease
+/// that expired long ago. Boot time keeps advancing.
 public final class SystemTime implements TimeSource {
 
     private static final int CLOCK_BOOTTIME = 7;
     private static final @Nullable MethodHandle CLOCK_GETTIME = link(CLOCK_BOOTTIME);
 
-    /// A reader of this machine's clocks; all instances agree.
+    /// Creates a time source. All instances return the same readings.
     public SystemTime() {}
 
-    /// @return null where this clock can't be read: only Linux has it
+    /// @return null if this clock is unavailable; only Linux has it
     @SuppressWarnings("restricted")
     static @Nullable MethodHandle link(int clock) {
         try {
@@ -40,7 +41,7 @@ public final class SystemTime implements TimeSource {
         }
     }
 
-    /// True when suspended time is counted.
+    /// Whether the clock includes time during which the host was suspended.
     public static boolean countsSuspend() {
         return CLOCK_GETTIME != null;
     }
@@ -52,8 +53,7 @@ public final class SystemTime implements TimeSource {
     }
 
     private static long read(MethodHandle reader, int clock) {
-        // A timespec on the heap: seconds and nanoseconds, each as wide as a long on 64-bit
-        // machines.
+        // A timespec on the heap: seconds and nanoseconds, each a long on 64-bit hosts.
         long[] spec = new long[2];
         try {
             int failed = (int) reader.invokeExact(clock, MemorySegment.ofArray(spec));
@@ -73,11 +73,12 @@ public final class SystemTime implements TimeSource {
         return Instant.now();
     }
 
-    /// The same for programs that hold no lease and end soon. Suspended time is not counted; in
-    /// turn native access is not made ready, which takes longer than such a program's own work.
+    /// The system clocks for short-lived tools that hold no lease. It does not count suspended
+    /// time, but avoids initializing native access, which would take longer than the tool's own
+    /// work.
     public static final class Brief implements TimeSource {
 
-        /// A reader of this machine's clocks.
+        /// Creates a time source.
         public Brief() {}
 
         @Override

@@ -2,16 +2,16 @@ package io.tamada.ha.time;
 
 import java.time.Instant;
 
-/// Where the engine reads time. Two kinds that are never mixed.
+/// The engine's two clocks, monotonic and wall-clock time. They are never mixed.
 public interface TimeSource {
 
-    /// Elapsed nanoseconds since an arbitrary moment of this machine's run.
+    /// Returns the nanoseconds since an arbitrary origin on this host.
     ///
-    /// Monotonic, and counts the time the machine was suspended. Not for people, not comparable
-    /// between machines.
+    /// The clock is monotonic and includes time during which the host was suspended. Readings are
+    /// not comparable between hosts.
     long nanos();
 
-    /// Wall time, for schedules and for people. May jump in either direction; never used for a
-    /// lease or a timeout.
+    /// Returns the wall-clock time, for schedules and display. It may jump in either direction, so
+    /// it is never used for a lease or a timeout.
     Instant wall();
 }

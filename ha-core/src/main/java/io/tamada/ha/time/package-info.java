@@ -1,4 +1,5 @@
-/// Time as an input, of two kinds: elapsed for leases and timeouts, wall for people and schedules.
+/// Time as an input: monotonic time for leases and timeouts, and wall-clock time for schedules and
+/// display.
 @NullMarked
 package io.tamada.ha.time;
 

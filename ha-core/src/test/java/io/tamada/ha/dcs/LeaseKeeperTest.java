@@ -100,11 +100,11 @@ class LeaseKeeperTest {
     void an_unknown_renewal_changes_nothing() throws Exception {
         answers(granted(TTL));
         acquire();
-        long edge = held().edgeNanos();
+        long expiry = held().edgeNanos();
         clock.advance(Duration.ofSeconds(10));
         answers(new LeaseResult.Unknown("timeout"));
         keeper.renew(by());
-        assertThat(held().edgeNanos()).isEqualTo(edge);
+        assertThat(held().edgeNanos()).isEqualTo(expiry);
         assertThat(keeper.wasRefused()).isFalse();
         assertThat(keeper.renewalDueNanos()).isEqualTo(start + Duration.ofSeconds(10).toNanos());
     }
@@ -175,12 +175,12 @@ class LeaseKeeperTest {
     void asking_for_a_shorter_ttl_never_moves_the_edge_back() throws Exception {
         answers(granted(TTL));
         acquire();
-        long edge = held().edgeNanos();
+        long expiry = held().edgeNanos();
         keeper.useTtl(Duration.ofSeconds(29));
         clock.advance(Duration.ofSeconds(20));
         answers(new LeaseResult.Unknown("timeout"));
         keeper.renew(by());
-        assertThat(held().edgeNanos()).isEqualTo(edge);
+        assertThat(held().edgeNanos()).isEqualTo(expiry);
     }
 
     @Test

@@ -53,7 +53,7 @@ class ClusterSettingsTest {
         ClusterSettings unknown = with("profile", "slow");
         assertThat(unknown.timings()).isEqualTo(HaTimings.DEFAULT);
         assertThat(unknown.problems())
-                .containsExactly("profile: slow is none of default, fast, wan: using default");
+                .containsExactly("profile: slow is not one of default, fast, wan: using default");
     }
 
     @Test

@@ -20,12 +20,20 @@ class DecisionTableTest {
             """
             # Decision table
 
-            Every branch of the failover policy has a name. It is the same in the log's sentence, the metric's label, the
-            journal (`tamadactl why`), the status over REST and the tests. Gaps (`…`) are filled with what only the moment
-            knows. The sections are in the order in which a member finds out where it stands; within a section, rules are
-            listed where the policy looks for them.
+            Every branch of the failover policy is a rule with an ID. The log, the metrics, the journal (`tamadactl why`)
+            and the REST API show the ID in lower case. A log line ends with the ID of the rule that wrote it:
 
-            This file is printed from `io.tamada.ha.policy.Rule` by `DecisionTableTest`.
+            ```
+            promoted self to leader by acquiring session lock [rule=promote]
+            ```
+
+            A message that Patroni also logs starts with Patroni's text. The `Lock owner` line and the additional
+            warnings and errors that are logged for compatibility with Patroni have no rule ID.
+
+            In the messages below, `…` stands for details such as a member name or an error, and *me* for the name of the
+            local member.
+
+            `DecisionTableTest` generates this file from `io.tamada.ha.policy.Rule`.
             """;
 
     @Test
@@ -53,7 +61,7 @@ class DecisionTableTest {
         for (Rule.Topic topic : Rule.Topic.values()) {
             text.append("\n## ")
                     .append(topic.title())
-                    .append("\n\n| Rule | Sentence |\n|---|---|\n");
+                    .append("\n\n| Rule | Message |\n|---|---|\n");
             for (Rule rule : Rule.values()) {
                 if (rule.topic() == topic) {
                     text.append("| `%s` | %s |\n".formatted(rule.name(), cell(rule.sentence())));
@@ -88,7 +96,8 @@ class DecisionTableTest {
 
     @Test
     void a_sentence_is_filled_as_far_as_there_is_something_to_fill_it_with() {
-        assertThat(Rule.FENCE_OLD_TIMELINE.sentence(Given.A, 3, 4)).contains("timeline 3", "'s 4");
+        assertThat(Rule.FENCE_OLD_TIMELINE.sentence(Given.A, 3, 4))
+                .contains("local timeline 3", "cluster timeline 4");
         assertThat(Rule.FENCE_OLD_TIMELINE.sentence(Given.A, 3)).contains("timeline 3", "%s");
         assertThat(Rule.LEADS.sentence(Given.A, "more")).contains("I am (a)");
     }

@@ -374,10 +374,10 @@ class ElectionRulesTest {
                         .member("e", m -> m)
                         .turn();
         turn.ends(Rule.NOT_THE_HEALTHIEST)
-                .because("Wal position of b is ahead of my wal position: 0/3E8 against 0/3E7")
-                .because("c is behind: 0/1F4, mine is 0/3E7")
-                .because("d is ahead at 0/7D0 but may not lead")
-                .because("e does not answer");
+                .because("Wal position of b is ahead of my wal position: 0/3E8 versus 0/3E7")
+                .because("c is behind: 0/1F4, the local position is 0/3E7")
+                .because("d is ahead at 0/7D0 but may not be promoted")
+                .because("e is unreachable");
     }
 
     @Test
@@ -390,7 +390,7 @@ class ElectionRulesTest {
                         .turn()
                         .passes(Rule.WIN_RACE);
         assertThat(turn.decided(Rule.WIN_RACE).because())
-                .anyMatch(line -> line.startsWith("c may not take over"));
+                .anyMatch(line -> line.startsWith("c is not a candidate"));
     }
 
     @Test
@@ -529,7 +529,7 @@ class ElectionRulesTest {
 
     @Test
     void data_that_is_known_to_have_diverged_leads_only_where_people_want_it() {
-        diverged().turn().goes(Rule.NOT_THE_HEALTHIEST).because("diverged from that of b");
+        diverged().turn().goes(Rule.NOT_THE_HEALTHIEST).because("diverged from b");
         diverged().failoverTo("a").turn().passes(Rule.WIN_RACE);
     }
 

@@ -415,7 +415,7 @@ class FollowerRulesTest {
     @Test
     void a_primary_that_does_not_lead_is_stopped() {
         Turn turn = given().primary().turn();
-        turn.fences(Rule.FENCE_STALE_PRIMARY).because("b leads");
+        turn.fences(Rule.FENCE_STALE_PRIMARY).because("the leader is b");
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 

@@ -32,7 +32,7 @@ class HandoverRulesTest {
                         .turn();
 
         assertThat(turn.never(Rule.HAND_OVER).decided(Rule.CLEAR_REQUEST).says())
-                .contains("no WAL streams to [b]");
+                .contains("no WAL is streaming to [b]");
     }
 
     @Test
@@ -55,7 +55,11 @@ class HandoverRulesTest {
 
     @Test
     void a_candidate_that_lacks_wal_leaves_the_lease_though_it_was_released() {
-        appointed().optime(1001).turn().never(Rule.WIN_RACE).because("last WAL of the old leader");
+        appointed()
+                .optime(1001)
+                .turn()
+                .never(Rule.WIN_RACE)
+                .because("last WAL of the former leader");
     }
 
     @Test

@@ -64,7 +64,7 @@ class IdentityRulesTest {
 
     @Test
     void in_pause_a_follower_of_another_cluster_is_only_told_of() {
-        foreign().paused().turn().goes(Rule.FOLLOWS).because("is not the cluster's");
+        foreign().paused().turn().goes(Rule.FOLLOWS).because("does not match the cluster");
     }
 
     @Test

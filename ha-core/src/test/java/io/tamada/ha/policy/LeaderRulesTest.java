@@ -243,7 +243,7 @@ class LeaderRulesTest {
         Turn mixed = withAgents("b").turn();
         assertThat(mixed.wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b", "c"))));
-        assertThat(mixed.steps().toString()).contains("needs three members");
+        assertThat(mixed.steps().toString()).contains("requires at least three members");
         assertThat(withAgents("b").without("c").turn().wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b"))));
     }

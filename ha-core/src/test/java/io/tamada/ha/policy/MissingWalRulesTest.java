@@ -62,7 +62,7 @@ class MissingWalRulesTest {
 
     @Test
     void where_the_options_allow_it_the_data_is_copied_anew() {
-        assertThat(alarm(stranded())).contains("copied anew when that is safe");
+        assertThat(alarm(stranded())).contains("reinitialize this member automatically");
         stranded().turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
@@ -73,7 +73,7 @@ class MissingWalRulesTest {
                         .remember(m -> m.clonedForWalNanos = 0L)
                         .ended(COPY, new TaskResult.Failed("no pg_hba.conf entry", true));
         refused.turn().ends(Rule.FOLLOWS).because("no pg_hba.conf entry");
-        assertThat(alarm(refused)).contains("copied anew when that is safe");
+        assertThat(alarm(refused)).contains("reinitialize this member automatically");
         refused.idle().turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
@@ -93,12 +93,12 @@ class MissingWalRulesTest {
                 .missingWal(missingFor(Given.TTL.minusSeconds(1)))
                 .turn()
                 .ends(Rule.FOLLOWS)
-                .because("30 s to turn up");
+                .because("30 s for the WAL");
         stranded()
                 .missingWal(new MissingWal("gone", true, Given.TTL))
                 .turn()
                 .ends(Rule.FOLLOWS)
-                .because("600 s to turn up");
+                .because("600 s for the WAL");
         stranded()
                 .missingWal(new MissingWal("gone", true, Duration.ofMinutes(10)))
                 .turn()
@@ -129,7 +129,7 @@ class MissingWalRulesTest {
         stranded()
                 .member("b", m -> m.state(PostgresState.STARTING))
                 .turn()
-                .because("the leader does not run");
+                .because("the leader is not running");
         stranded()
                 .config("synchronous_mode", true)
                 .sync("b", "a", 0)
@@ -151,7 +151,7 @@ class MissingWalRulesTest {
                 .member("c", m -> m.state(PostgresState.CREATING_REPLICA))
                 .turn()
                 .ends(Rule.FOLLOWS)
-                .because("c goes first");
+                .because("c is reinitialized first");
         stranded()
                 .member("c", MissingWalRulesTest::lacksWal)
                 .turn()
@@ -159,8 +159,11 @@ class MissingWalRulesTest {
         stranded()
                 .member("c", m -> lacksWal(m).state(PostgresState.STOPPING))
                 .turn()
-                .because("c goes first");
-        stranded().member("Ada", MissingWalRulesTest::lacksWal).turn().because("Ada goes first");
+                .because("c is reinitialized first");
+        stranded()
+                .member("Ada", MissingWalRulesTest::lacksWal)
+                .turn()
+                .because("Ada is reinitialized first");
     }
 
     private static MemberStatus.Builder lacksWal(MemberStatus.Builder member) {

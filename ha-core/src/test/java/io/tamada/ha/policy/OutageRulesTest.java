@@ -238,7 +238,7 @@ class OutageRulesTest {
                 .consents("c")
                 .turn()
                 .goes(Rule.STOP_BEFORE_EDGE)
-                .because("not sure of it");
+                .because("the list is not confirmed");
     }
 
     @Test
@@ -351,7 +351,7 @@ class OutageRulesTest {
                 .config("failsafe_mode", true)
                 .turn()
                 .goes(Rule.STOP_BEFORE_EDGE)
-                .because("not in the list");
+                .because("not in the failsafe list");
     }
 
     @Test
@@ -423,7 +423,7 @@ class OutageRulesTest {
                 .answersTake(Duration.ofSeconds(15))
                 .turn()
                 .goes(Rule.ASK_CONSENT, Rule.STORE_SILENT_LEASE_LASTS)
-                .because("too long");
+                .because("too late");
     }
 
     @Test

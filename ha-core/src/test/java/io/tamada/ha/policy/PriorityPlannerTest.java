@@ -21,14 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PriorityPlannerTest {
 
     /// The key and the setting; the primary is `a`.
-    private record World(SyncState key, String setting) {
+    private record EngineContext(SyncState key, String setting) {
 
-        static World of(String leader, String voters, String setting) {
+        static EngineContext of(String leader, String voters, String setting) {
             SyncState key =
                     leader.isEmpty()
                             ? SyncState.EMPTY
                             : SyncState.of(MemberName.of(leader), members(voters), 0);
-            return new World(key, setting);
+            return new EngineContext(key, setting);
         }
 
         Set<MemberName> names() {
@@ -40,10 +40,10 @@ class PriorityPlannerTest {
                     ME, key, SyncNames.parse(setting), picked, confirmed, strict);
         }
 
-        World after(SyncStep step) {
+        EngineContext after(SyncStep step) {
             return switch (step) {
-                case SyncStep.WriteKey(SyncState state) -> new World(state, setting);
-                case SyncStep.SetNames(String text) -> new World(key, text);
+                case SyncStep.WriteKey(SyncState state) -> new EngineContext(state, setting);
+                case SyncStep.SetNames(String text) -> new EngineContext(key, text);
                 case SyncStep.Settled _, SyncStep.Await _, SyncStep.Lacking _ -> this;
             };
         }
@@ -94,10 +94,10 @@ class PriorityPlannerTest {
             String confirmed,
             String expected) {
         assertThat(name).isNotBlank();
-        World world =
+        EngineContext world =
                 key.equals("-")
-                        ? World.of("", "", orEmpty(setting))
-                        : World.of(key.substring(0, 1), key.substring(2), orEmpty(setting));
+                        ? EngineContext.of("", "", orEmpty(setting))
+                        : EngineContext.of(key.substring(0, 1), key.substring(2), orEmpty(setting));
         SyncStep step = world.next(members(orEmpty(picked)), members(orEmpty(confirmed)), false);
         assertThat(text(step)).isEqualTo(expected);
     }
@@ -119,20 +119,20 @@ class PriorityPlannerTest {
 
     @Test
     void strict_mode_keeps_the_names_in_the_key_when_all_leave() {
-        World world = World.of("a", "b", "b");
+        EngineContext world = EngineContext.of("a", "b", "b");
         assertThat(world.next(Set.of(), Set.of(), true)).isEqualTo(new SyncStep.Lacking());
     }
 
     @Test
     void strict_mode_without_any_name_waits_for_one_that_nobody_has() {
-        World world = World.of("a", "", "");
+        EngineContext world = EngineContext.of("a", "", "");
         assertThat(world.next(Set.of(), Set.of(), true))
                 .isEqualTo(new SyncStep.SetNames("__patroni_strict_sync_replica_placeholder__"));
     }
 
     @Test
     void strict_mode_names_those_in_the_key_again_after_a_manual_failover() {
-        World world = World.of("a", "bc", "");
+        EngineContext world = EngineContext.of("a", "bc", "");
         assertThat(world.next(Set.of(), Set.of(), true))
                 .isEqualTo(new SyncStep.SetNames("2 (b,c)"));
     }
@@ -144,7 +144,7 @@ class PriorityPlannerTest {
     void every_reachable_state_is_safe_and_leads_to_the_target(int members) {
         String others = "bcde".substring(0, members - 1);
         for (boolean strict : List.of(false, true)) {
-            for (World world : reachable(others, strict)) {
+            for (EngineContext world : reachable(others, strict)) {
                 for (Set<MemberName> picked : QuorumPlannerTest.subsets(others)) {
                     assertSettles(world, picked, strict);
                 }
@@ -152,22 +152,22 @@ class PriorityPlannerTest {
         }
     }
 
-    private static Set<World> reachable(String others, boolean strict) {
-        Set<World> seen = new HashSet<>();
-        Deque<World> todo = new ArrayDeque<>();
+    private static Set<EngineContext> reachable(String others, boolean strict) {
+        Set<EngineContext> seen = new HashSet<>();
+        Deque<EngineContext> todo = new ArrayDeque<>();
         for (String leader : List.of("", "a", "b")) {
-            World start = World.of(leader, "", "");
+            EngineContext start = EngineContext.of(leader, "", "");
             seen.add(start);
             todo.add(start);
         }
         while (!todo.isEmpty()) {
-            World world = todo.poll();
+            EngineContext world = todo.poll();
             for (Set<MemberName> picked : QuorumPlannerTest.subsets(others)) {
                 for (Set<MemberName> confirmed : QuorumPlannerTest.subsets(letters(picked))) {
                     if (!world.names().containsAll(confirmed)) {
                         continue;
                     }
-                    World next = world.after(world.next(picked, confirmed, strict));
+                    EngineContext next = world.after(world.next(picked, confirmed, strict));
                     if (seen.add(next)) {
                         assertThat(next.isSafe()).as("%s, from %s", next, world).isTrue();
                         todo.add(next);
@@ -178,8 +178,8 @@ class PriorityPlannerTest {
         return seen;
     }
 
-    private static void assertSettles(World from, Set<MemberName> picked, boolean strict) {
-        World world = from;
+    private static void assertSettles(EngineContext from, Set<MemberName> picked, boolean strict) {
+        EngineContext world = from;
         for (int i = 0; i < 8; i++) {
             Set<MemberName> confirmed = new TreeSet<>(picked);
             confirmed.retainAll(world.names());

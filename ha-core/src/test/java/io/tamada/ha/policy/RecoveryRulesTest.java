@@ -370,7 +370,7 @@ class RecoveryRulesTest {
         assertThat(alarm(given(), diverged)).isNull();
         assertThat(alarm(removing(withoutRewind(given()), false, true), diverged)).isNull();
         assertThat(alarm(given(), new RewindState.Needed("two branches", false)))
-                .contains("two branches", "can't tell the two apart");
+                .contains("two branches", "cannot detect the divergence");
         assertThat(alarm(given(), new RewindState.Failed("no space")))
                 .contains("pg_rewind failed (no space)");
         assertThat(alarm(removing(given(), true, false), new RewindState.Failed("no space")))

@@ -293,7 +293,7 @@ class RequestRulesTest {
     @Test
     void a_scheduled_restart_whose_time_is_long_over_is_dropped() {
         Turn turn = scheduled(WALL.minusSeconds(16)).turn();
-        turn.goes(Rule.FOLLOWS).because("long over");
+        turn.goes(Rule.FOLLOWS).because("too far in the past");
         assertThat(turn.memory().scheduledRestart()).isNull();
     }
 
@@ -305,7 +305,7 @@ class RequestRulesTest {
                                         new ScheduledRestart(
                                                 RestartFilter.NONE, WALL, Instant.EPOCH))
                         .turn();
-        turn.goes(Rule.FOLLOWS).because("restarted meanwhile");
+        turn.goes(Rule.FOLLOWS).because("restarted in the meantime");
         assertThat(turn.memory().scheduledRestart()).isNull();
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class SlotPlannerTest {
 
     private static SlotPlan plan(Given given) {
-        return SlotPlanner.plan(new Deliberation(given.observation()), given.view);
+        return SlotPlanner.plan(new DecisionContext(given.observation()), given.view);
     }
 
     private static Given leader() {
@@ -157,7 +157,9 @@ class SlotPlannerTest {
         SlotFacts streams = SlotFacts.physical(true, Lsn.of(1000));
         SlotPlan plan = plan(g);
         assertThat(plan.wanted()).containsEntry("x", physical(null, true));
-        assertThat(SlotPlanner.isInLine(plan, Map.of("b", streams, "c", streams, "x", away), false))
+        assertThat(
+                        SlotPlanner.isSatisfied(
+                                plan, Map.of("b", streams, "c", streams, "x", away), false))
                 .isTrue();
     }
 
@@ -261,7 +263,7 @@ class SlotPlannerTest {
                     true, true, Lsn.of(1), "app", "pgoutput", false, false, false, false, false);
 
     private static boolean inLine(Map<String, SlotFacts> slots) {
-        return SlotPlanner.isInLine(PLAN, slots, false);
+        return SlotPlanner.isSatisfied(PLAN, slots, false);
     }
 
     @Test
@@ -318,15 +320,15 @@ class SlotPlannerTest {
                         true, false, Lsn.of(1), "app", "pgoutput", false, true, true, false, false);
         assertThat(inLine(Map.of("b", B, "l", LOGICAL_SLOT, "x", failover))).isTrue();
         SlotPlan paused = new SlotPlan(PLAN.wanted(), PLAN.ignored(), true, true);
-        assertThat(SlotPlanner.isInLine(paused, slots, false)).isTrue();
+        assertThat(SlotPlanner.isSatisfied(paused, slots, false)).isTrue();
     }
 
     @Test
     void postgresql_17_carries_failover_slots_by_itself_once_a_former_primarys_own_are_gone() {
         SlotPlan plan = new SlotPlan(Map.of(), List.of(), false, true);
-        assertThat(SlotPlanner.isInLine(plan, Map.of("feed", failover(true)), true)).isTrue();
-        assertThat(SlotPlanner.isInLine(plan, Map.of("feed", failover(false)), true)).isFalse();
-        assertThat(SlotPlanner.isInLine(plan, Map.of("feed", failover(false)), false)).isTrue();
+        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(true)), true)).isTrue();
+        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), true)).isFalse();
+        assertThat(SlotPlanner.isSatisfied(plan, Map.of("feed", failover(false)), false)).isTrue();
     }
 
     private static SlotFacts failover(boolean synced) {

@@ -40,7 +40,7 @@ class SwitchoverRulesTest {
     @Test
     void a_leader_that_is_asked_to_hands_over_to_the_best() {
         Turn turn = leader().switchover("a", null).turn();
-        turn.begins(Rule.HAND_OVER, HAND_OVER).because("in favour of b");
+        turn.begins(Rule.HAND_OVER, HAND_OVER).because("in favor of b");
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
         assertThat(turn.memory().steppingDown())
                 .isEqualTo(
@@ -66,7 +66,7 @@ class SwitchoverRulesTest {
         leader().peer("c", standbyAt(1000).tag("failover_priority", 2))
                 .switchover("a", null)
                 .turn()
-                .because("in favour of c");
+                .because("in favor of c");
     }
 
     @Test
@@ -173,47 +173,46 @@ class SwitchoverRulesTest {
 
     @Test
     void a_request_that_names_the_leader_as_candidate_is_cleared() {
-        isCleared(leader().failoverTo("a").turn(), "candidate already");
+        isCleared(leader().failoverTo("a").turn(), "already the leader");
     }
 
     @Test
     void a_request_in_pause_takes_a_candidate() {
-        isCleared(leader().paused().switchover("a", null).turn(), "takes a candidate");
+        isCleared(leader().paused().switchover("a", null).turn(), "a candidate is required");
         leader().paused().switchover("a", "b").turn().ends(Rule.HAND_OVER);
     }
 
     @Test
     void a_request_that_nobody_can_meet_is_cleared() {
-        isCleared(
-                given().iLead().primary().switchover("a", null).turn(), "no candidate is healthy");
-        isCleared(leader().switchover("a", "gone").turn(), "gone may not lead");
+        isCleared(given().iLead().primary().switchover("a", null).turn(), "no healthy candidate");
+        isCleared(leader().switchover("a", "gone").turn(), "gone may not be promoted");
         isCleared(
                 leader().peer("b", standbyAt(1000).watchdogFailed()).switchover("a", "b").turn(),
-                "no candidate is healthy");
+                "no healthy candidate");
         isCleared(
                 leader().peer("b", standbyAt(1000).tag("nofailover", true))
                         .switchover("a", "b")
                         .turn(),
-                "no candidate is healthy");
+                "no healthy candidate");
         isCleared(
                 leader().member("b", m -> m.tags(new Tags(Map.of("nofailover", true))))
                         .switchover("a", "b")
                         .turn(),
-                "b may not lead");
+                "b may not be promoted");
     }
 
     @Test
     void a_candidate_that_lags_too_far_is_refused() {
         isCleared(
                 leader().primary(1, 2_000_000).switchover("a", "b").turn(),
-                "no candidate is healthy and close enough");
+                "no healthy candidate has enough WAL");
     }
 
     @Test
     void a_candidate_on_an_old_timeline_is_refused() {
         isCleared(
                 leader().history(500).primary(2, 1000).switchover("a", "b").turn(),
-                "no candidate is healthy");
+                "no healthy candidate");
     }
 
     /// It is that of the cluster's own past, when it followed nobody.
@@ -232,7 +231,7 @@ class SwitchoverRulesTest {
 
     @Test
     void a_candidate_that_has_not_followed_to_a_new_timeline_is_refused() {
-        isCleared(leader().primary(2, 1000).failoverTo("b").turn(), "no candidate is healthy");
+        isCleared(leader().primary(2, 1000).failoverTo("b").turn(), "no healthy candidate");
     }
 
     @Test
@@ -243,7 +242,7 @@ class SwitchoverRulesTest {
                 .sync("a", "b", 0)
                 .switchover("a", null)
                 .turn()
-                .because("in favour of b");
+                .because("in favor of b");
     }
 
     @Test
@@ -299,7 +298,7 @@ class SwitchoverRulesTest {
 
     @Test
     void a_scheduled_switchover_whose_time_is_long_over_is_cleared() {
-        isCleared(leader().switchover("a", "b", WALL.minusSeconds(16)).turn(), "is over");
+        isCleared(leader().switchover("a", "b", WALL.minusSeconds(16)).turn(), "has passed");
     }
 
     @Test
@@ -601,7 +600,7 @@ class SwitchoverRulesTest {
                 .switchover("a", "b")
                 .turn()
                 .passes(Rule.CLEAR_REQUEST);
-        assertThat(Candidates.members(new Deliberation(given().observation()), given().view))
+        assertThat(Candidates.members(new DecisionContext(given().observation()), given().view))
                 .doesNotContainKey(MemberName.of("a"));
         assertThat(standby(1, 1000, Upstream.none(), null).isStreaming()).isFalse();
     }

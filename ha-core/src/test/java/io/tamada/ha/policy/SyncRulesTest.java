@@ -371,7 +371,7 @@ class SyncRulesTest {
     private static Set<MemberName> active(Given given, boolean quorum, int wanted) {
         Observation seen = given.observation();
         return SyncCandidates.of(
-                        new Deliberation(seen),
+                        new DecisionContext(seen),
                         given.view,
                         (LocalPostgres.Primary) seen.postgres(),
                         quorum,

@@ -103,7 +103,7 @@ class SyncWalkTest {
                 .store(view -> view.sync(key))
                 .primary(1, written, setting, senders())
                 .remember(m -> m.sync = memory);
-        Deliberation d = new Deliberation(given.observation());
+        DecisionContext d = new DecisionContext(given.observation());
         SyncStep step = new SyncRules().next(d, given.view, (LocalPostgres.Primary) given.postgres);
         memory = d.memory.sync;
         switch (step) {

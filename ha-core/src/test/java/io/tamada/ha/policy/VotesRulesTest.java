@@ -44,7 +44,7 @@ class VotesRulesTest {
     void without_a_majority_the_lease_is_left_free() {
         race().turn()
                 .goes(Rule.ASK_PEERS, Rule.ASK_VOTES, Rule.TOO_FEW_VOTES)
-                .because("c gives no vote");
+                .because("c did not vote");
     }
 
     @Test
@@ -58,7 +58,7 @@ class VotesRulesTest {
                 .answersTake(Duration.ofSeconds(15))
                 .turn()
                 .holds(Rule.TOO_FEW_VOTES)
-                .because("too long");
+                .because("too late");
     }
 
     @Test

@@ -18,8 +18,8 @@ class DeadlinesTest {
                     ConfigDocument.of(Map.of("ttl", 30L, "loop_wait", 10L, "retry_timeout", 10L)));
 
     private long now = 1_000_000_000L;
-    private @Nullable Long edge;
-    private final Deadlines deadlines = new Deadlines(new Clock(), () -> edge);
+    private @Nullable Long expiry;
+    private final Deadlines deadlines = new Deadlines(new Clock(), () -> expiry);
 
     private final class Clock implements TimeSource {
         @Override
@@ -34,7 +34,7 @@ class DeadlinesTest {
     }
 
     private void writableFor(Duration time) {
-        edge = now + time.toNanos();
+        expiry = now + time.toNanos();
     }
 
     private void pass(Duration time) {

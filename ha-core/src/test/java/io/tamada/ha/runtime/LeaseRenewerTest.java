@@ -53,11 +53,11 @@ class LeaseRenewerTest {
             };
     private final ScriptedStore store = new ScriptedStore();
     private final LeaseKeeper keeper = new LeaseKeeper(store, time, TTL);
-    private final LeaseRenewer renewer = new LeaseRenewer(world(), new Hanging());
+    private final LeaseRenewer renewer = new LeaseRenewer(context(), new Hanging());
 
     private final class Hanging implements LeaseRenewer.Loop {
         @Override
-        public long lastTurnNanos() {
+        public long lastCycleNanos() {
             return nanos;
         }
 
@@ -134,8 +134,8 @@ class LeaseRenewerTest {
         }
     }
 
-    private World world() {
-        return new World(
+    private EngineContext context() {
+        return new EngineContext(
                 "scope",
                 ME,
                 store,
@@ -174,7 +174,7 @@ class LeaseRenewerTest {
         }
     }
 
-    private void storeIsSilent() {
+    private void markDcsUnreachable() {
         for (int i = 0; i < 100; i++) {
             store.next(() -> new LeaseResult.Unknown("no answer"));
         }
@@ -187,7 +187,7 @@ class LeaseRenewerTest {
 
     @Test
     void before_the_end_of_the_lease_the_server_is_stopped() {
-        storeIsSilent();
+        markDcsUnreachable();
         runFor(TTL);
         assertThat(fencedAfter).isEqualTo(Duration.ofMillis(29_470));
     }
@@ -239,7 +239,7 @@ class LeaseRenewerTest {
 
     @Test
     void consent_moves_the_end_on_and_has_one_itself() {
-        storeIsSilent();
+        markDcsUnreachable();
         consentUntil = START + Duration.ofSeconds(50).toNanos();
         runFor(TTL.multipliedBy(2));
         assertThat(fencedAfter).isEqualTo(Duration.ofMillis(49_500));

@@ -25,7 +25,7 @@ class ObserverTest {
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private final InterruptedClock time = new InterruptedClock();
-    private final Pledges pledges = new Pledges(ME, time);
+    private final FailsafeVoteState voteState = new FailsafeVoteState(ME, time);
 
     /// Between two readings something may happen.
     private static final class InterruptedClock implements TimeSource {
@@ -58,13 +58,13 @@ class ObserverTest {
 
     private Observer observer() {
         Mailbox mailbox = new WakeUpQueue(time, TTL);
-        World world = QuietWorld.of(ME, time, mailbox);
+        EngineContext context = StubContext.of(ME, time, mailbox);
         return new Observer(
-                world,
+                context,
                 MemberSettings.of(ME, "", ""),
-                new TaskSlot(world.postgres(), world.threads(), time, mailbox),
+                new TaskSlot(context.postgres(), context.threads(), time, mailbox),
                 new Requests(),
-                pledges);
+                voteState);
     }
 
     /// Who decides without knowing of it must not get the lease.
@@ -75,27 +75,27 @@ class ObserverTest {
         Observer observer = observer();
         PeerClient.FailsafePing ping =
                 new PeerClient.FailsafePing(MemberName.of("primary"), "", "", Map.of(), TTL, false);
-        time.after(readings, () -> assertThat(pledges.promise(ping, TTL)).isNull());
-        Observation seen = observer.look(Memory.EMPTY, Evidence.NONE);
+        time.after(readings, () -> assertThat(voteState.promise(ping, TTL)).isNull());
+        Observation seen = observer.observe(Memory.EMPTY, Evidence.NONE);
         time.nothingHappens();
-        boolean overlooked = seen.ping() == null && pledges.toAnother() != null;
-        assertThat(overlooked && pledges.stand(seen.now(), TTL)).isFalse();
+        boolean overlooked = seen.ping() == null && voteState.promiseToAnother() != null;
+        assertThat(overlooked && voteState.declareCandidacy(seen.now(), TTL)).isFalse();
     }
 
     /// As when it was frozen with the answer in its hands: another may have led since, and be gone.
     @Test
     void what_was_read_before_the_machine_stood_still_is_not_believed() throws Exception {
         Observer observer = observer();
-        observer.newTurn(false);
-        assertThat(observer.look(Memory.EMPTY, Evidence.NONE).store())
+        observer.beginCycle(false);
+        assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Seen.class);
 
         time.nanos += TTL.toNanos();
 
-        assertThat(observer.look(Memory.EMPTY, Evidence.NONE).store())
+        assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Silent.class);
-        observer.newTurn(false);
-        assertThat(observer.look(Memory.EMPTY, Evidence.NONE).store())
+        observer.beginCycle(false);
+        assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Seen.class);
     }
 }

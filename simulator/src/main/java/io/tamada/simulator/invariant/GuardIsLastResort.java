@@ -20,7 +20,10 @@ public final class GuardIsLastResort extends Watching {
     public void guardStrikes(PostgresServer server) {
         String name = server.machine().name();
         if (!judgement().isPaused() && !isExcused.test(name)) {
-            violated("the guard of " + name + " had to stop a primary whose engine was well");
+            violated(
+                    "the lease guard of "
+                            + name
+                            + " had to stop a primary whose engine was healthy");
         }
     }
 }

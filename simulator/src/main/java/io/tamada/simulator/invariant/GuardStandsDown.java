@@ -13,7 +13,7 @@ public final class GuardStandsDown extends Watching {
     @Override
     public void guardLeftArmed(PostgresServer server) {
         if (server.phase() == PostgresServer.Phase.DOWN) {
-            violated(server.machine().name() + " has ended in order and left its guard armed");
+            violated(server.machine().name() + " exited cleanly but left its lease guard armed");
         }
     }
 }

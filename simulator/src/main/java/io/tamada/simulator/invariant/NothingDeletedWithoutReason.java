@@ -33,9 +33,9 @@ public final class NothingDeletedWithoutReason extends Watching {
         if (!divergedMayGo && !judgement().isWipeAcceptedOn(server.machine())) {
             violated(
                     name
-                            + " threw its data away ("
+                            + " discarded its data ("
                             + reason
-                            + ") though neither options nor operators say so");
+                            + ") without a setting or request that allows it");
         }
         if (judgement().isPaused()) {
             // A leader that lost the store in pause goes on beside the next one; one of them loses.
@@ -46,7 +46,7 @@ public final class NothingDeletedWithoutReason extends Watching {
                     && !existsElsewhere(server, b)) {
                 violated(
                         name
-                                + " threw away ("
+                                + " discarded ("
                                 + reason
                                 + ") the last copy of acknowledged commits up to "
                                 + b.acknowledgedUpTo()

@@ -105,6 +105,6 @@ public final class TimelineGrows extends Watching {
                 standby.machine().name()
                         + " would stream from "
                         + source.machine().name()
-                        + " though their logs differ below an equal timeline number");
+                        + " although their WAL differs on the same timeline number");
     }
 }

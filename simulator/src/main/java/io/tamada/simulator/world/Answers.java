@@ -39,7 +39,7 @@ final class Answers {
                             null;
                 };
         if (position == null) {
-            return new PeerAnswer.Silent("PostgreSQL does not run there");
+            return new PeerAnswer.Silent("PostgreSQL is not running");
         }
         return new PeerAnswer.Answered(
                 !(postgres instanceof LocalPostgres.Primary),

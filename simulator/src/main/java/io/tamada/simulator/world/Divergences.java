@@ -23,7 +23,7 @@ final class Divergences {
             return "its history does not know timeline " + mine;
         }
         if (standby.lacksLogOf(source)) {
-            return "the log from " + standby.position + " on is gone there";
+            return "the WAL from " + standby.position + " has been removed from the source";
         }
         if (standby.position > end) {
             return theirs == mine
@@ -56,7 +56,7 @@ final class Divergences {
         }
         if (anotherBranch(local, source)) {
             return new Divergence.Diverged(
-                    "timeline " + mine + " is another one on the source", false);
+                    "timeline " + mine + " is a different branch on the source", false);
         }
         if (mine == theirs) {
             return sameHistory(local.branch, source.branch)

@@ -80,7 +80,7 @@ public final class LeaseGuard implements Watchdog {
         }
         armed = false;
         if (machine.postgres().phase() != PostgresServer.Phase.DOWN) {
-            world.note(machine, "guard", () -> "stops PostgreSQL: the lease is about to end");
+            world.note(machine, "guard", () -> "stops PostgreSQL: the lease is about to expire");
             if (machine.postgres().isWritable()
                     || machine.postgres().phase() == PostgresServer.Phase.STANDBY) {
                 world.oracle().guardStrikes(machine.postgres());

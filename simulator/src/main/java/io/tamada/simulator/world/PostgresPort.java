@@ -187,7 +187,7 @@ public final class PostgresPort implements PostgresControl {
             drySince = since;
         }
         return new MissingWal(
-                "the log is gone at the source",
+                "the WAL has been removed from the source",
                 false,
                 Duration.ofNanos(machine.clock().nanos() - since));
     }
@@ -200,7 +200,7 @@ public final class PostgresPort implements PostgresControl {
             return new OrderResult.Failed("there is no data");
         }
         if (isLockedOut()) {
-            return new OrderResult.Failed("the agent can't log in");
+            return new OrderResult.Failed("the agent cannot log in");
         }
         switch (order) {
             case PostgresOrder.Follow(Upstream upstream, _) -> {

@@ -411,7 +411,7 @@ public final class PostgresServer {
             world.note(
                     machine,
                     "postgres",
-                    () -> "can't stream from " + other.name() + ": " + refusal);
+                    () -> "cannot stream from " + other.name() + ": " + refusal);
             return;
         }
         if (!from.data().branch.contains(from.data().position, data().branch, data().position)) {

@@ -219,7 +219,7 @@ final class PostgresTasks {
             return failed("the lease is not held any more");
         }
         if (port.isLockedOut()) {
-            return failed("the agent can't log in");
+            return failed("the agent cannot log in");
         }
         if (server.phase() != Phase.STANDBY) {
             return failed("the server is not a standby");
@@ -281,7 +281,7 @@ final class PostgresTasks {
         }
         PostgresServer from = reachable(source);
         if (from == null || from.phase() != Phase.PRIMARY) {
-            return failed("the source is no primary that answers");
+            return failed("the source is not a reachable primary");
         }
         DataDirectory data = server.data();
         if (!data.systemId.equals(from.data().systemId)) {

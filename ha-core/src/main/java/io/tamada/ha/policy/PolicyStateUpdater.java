@@ -11,16 +11,16 @@ import io.tamada.ha.port.TaskResult;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What is remembered of every observation before any rule looks at it.
-final class Recollection {
+/// Updates the policy's memory from each observation before any rule is evaluated.
+final class PolicyStateUpdater {
 
-    private Recollection() {}
+    private PolicyStateUpdater() {}
 
-    static void update(Deliberation d) {
+    static void update(DecisionContext d) {
         if (d.seen.evidence().equals(Evidence.NONE)) {
-            newTurn(d);
+            beginCycle(d);
         }
-        // In every round: what this member has just written belongs to it.
+        // In every round, so that this member's own writes are included.
         if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
             OutdatedDcs.remember(d, view);
             LeaseVerification.remember(d, view);
@@ -32,7 +32,7 @@ final class Recollection {
                 d.memory.lastHealthy = view;
             }
             failsafeList(d, view);
-            d.memory.senders = Namesakes.remembered(d.seen, view, d.memory.senders);
+            d.memory.senders = ApplicationNameConflicts.remembered(d.seen, view, d.memory.senders);
         }
         Waits.remember(d);
         if (d.seen.lease() == null
@@ -46,8 +46,8 @@ final class Recollection {
         }
     }
 
-    /// What this leader knows of the list of failsafe members in the store.
-    private static void failsafeList(Deliberation d, ClusterView view) {
+    /// Updates what this leader knows about the failsafe list in the DCS.
+    private static void failsafeList(DecisionContext d, ClusterView view) {
         Memory.Draft m = d.memory;
         if (d.seen.lease() == null) {
             m.listIsOurs = false;
@@ -59,20 +59,20 @@ final class Recollection {
             m.listWhenAsked = null;
         } else if (d.outcome(Rule.PUBLISH_FAILSAFE)
                 instanceof Outcome.OfWrite(WriteResult.Unknown _)) {
-            FailsafeList sent = FailsafeDuty.wanted(d, view);
+            FailsafeList sent = FailsafeListRules.wanted(d, view);
             m.listInDoubt = m.listInDoubt == null ? sent : m.listInDoubt.or(sent);
         }
     }
 
-    /// What an earlier run of the agent had published as planned still is.
-    private static void restarted(Deliberation d, ClusterView view) {
+    /// Restores a scheduled restart that the previous agent run published.
+    private static void restarted(DecisionContext d, ClusterView view) {
         MemberStatus published = view.member(d.seen.me().name());
         if (published != null && d.memory.scheduledRestart == null) {
             d.memory.scheduledRestart = published.scheduledRestart();
         }
     }
 
-    private static void newTurn(Deliberation d) {
+    private static void beginCycle(DecisionContext d) {
         Memory.Draft m = d.memory;
         if (m.firstTurnNanos == null) {
             m.firstTurnNanos = d.seen.now();
@@ -112,14 +112,15 @@ final class Recollection {
         }
         boolean started = d.seen.postgres().running() != null;
         if (started && !(d.seen.task() instanceof TaskView.Running)) {
-            // The limit was for that one start. While a restart runs, the server is still to stop.
+            // The timeout applied to one start. Keep it while a restart has yet to stop the server.
             m.startTimeout = null;
         }
         if (d.seen.lease() == null || d.seen.postgres() instanceof LocalPostgres.Primary) {
             m.failedPromotions = 0;
         }
         if (d.seen.lease() == null) {
-            // Others lead now. Whom they saw counts as seen when this member leads again.
+            // Another member is the leader. The slots it retains count as seen when this member
+            // leads again.
             m.slotsSeen = Map.of();
             m.isStandbyLeader = false;
         }
@@ -130,14 +131,15 @@ final class Recollection {
         if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view) && !view.isLeaderless()) {
             m.backoffSinceNanos = null;
         }
-        if (d.seen.leaseRefused() || isOverByTheStoresWord(d)) {
+        if (d.seen.leaseRefused() || isConsentEndedByDcs(d)) {
             m.consentUntilNanos = 0;
         }
     }
 
-    /// Consent outlasts the lease that it was asked for beside, and a store that is back but has
-    /// given no other yet: it may be silent again before it does.
-    private static boolean isOverByTheStoresWord(Deliberation d) {
+    /// Whether the DCS has ended failsafe consent. Consent outlives the lease under which it was
+    /// requested. It also survives a DCS that is back but has granted no new lease, because the DCS
+    /// may fail again first.
+    private static boolean isConsentEndedByDcs(DecisionContext d) {
         if (!(d.seen.store() instanceof StoreAnswer.Seen(ClusterView view))) {
             return false;
         }
@@ -146,21 +148,22 @@ final class Recollection {
                 || (lease != null && lease.edgeNanos() - d.memory.consentUntilNanos >= 0);
     }
 
-    private static void ended(Deliberation d, PostgresTask task, TaskResult result) {
+    private static void ended(DecisionContext d, PostgresTask task, TaskResult result) {
         Memory.Draft m = d.memory;
         boolean ok = result.succeeded();
         switch (task) {
             case PostgresTask.Initialize _ -> {
-                // Data out of a backup may recover for longer than the task waits for it.
+                // Recovery from a backup may take longer than the task waits.
                 boolean started = ok || result instanceof TaskResult.StillStarting;
                 m.bootstrap = started ? Memory.Bootstrap.STARTED : Memory.Bootstrap.FAILED;
             }
             case PostgresTask.FinishBootstrap _ ->
                     m.bootstrap = ok ? Memory.Bootstrap.FINISHED : Memory.Bootstrap.FAILED;
             case PostgresTask.Clone _, PostgresTask.Reinitialize _ -> {
-                // One that the source refused leaves the old data, and all that is known of it.
+                // If the source refused the copy, the old data and its known state remain.
                 if (ok && d.paused()) {
-                    // What people have stopped stays down; this was not stopped by them.
+                    // In maintenance mode a manually stopped server stays down, but the agent
+                    // stopped this one.
                     m.rewind = new RewindState.Rewound();
                 } else if (ok || d.seen.postgres() instanceof LocalPostgres.NoData) {
                     m.rewind = new RewindState.Unsuspected();
@@ -194,13 +197,13 @@ final class Recollection {
                                     ? problem
                                     : null;
             case PostgresTask.DiscardBootstrap _, PostgresTask.CopyLogicalSlots _ -> {
-                // What they change shows in the look at PostgreSQL.
+                // The next PostgreSQL probe shows their effects.
             }
         }
     }
 
-    /// Why a new copy of existing data has just failed; null when none has.
-    static @Nullable String copyFailedNow(Deliberation d) {
+    /// Returns why a reinitialization has just failed; null if none has.
+    static @Nullable String copyFailedNow(DecisionContext d) {
         return d.seen.task()
                         instanceof
                         TaskView.Ended(

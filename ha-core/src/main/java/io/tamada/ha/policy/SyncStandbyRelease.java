@@ -4,16 +4,16 @@ import io.tamada.ha.model.ClusterView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A synchronous standby that is about to stop asks to be relieved first, so that no commit waits
-/// for it.
-final class SyncDuty {
+/// Has a synchronous standby removed from the synchronous set before it stops, so that commits do
+/// not wait for it.
+final class SyncStandbyRelease {
 
     private static final Duration SOON = Duration.ofMillis(200);
 
-    private SyncDuty() {}
+    private SyncStandbyRelease() {}
 
-    /// @return null when it may go
-    static @Nullable Decision giveBack(Deliberation d, ClusterView view) {
+    /// @return null if the standby may stop
+    static @Nullable Decision request(DecisionContext d, ClusterView view) {
         boolean onDuty =
                 Candidates.syncActive(d, view)
                         && !view.sync().value().isLeader(d.me())
@@ -25,7 +25,7 @@ final class SyncDuty {
         if (d.memory.syncDutyReleasedAtNanos == null) {
             d.memory.syncDutyReleasedAtNanos = d.seen.now();
         }
-        if (d.longAgo(d.memory.syncDutyReleasedAtNanos, d.loopWait().multipliedBy(2))) {
+        if (d.hasElapsed(d.memory.syncDutyReleasedAtNanos, d.loopWait().multipliedBy(2))) {
             d.because(
                     "still a synchronous standby after "
                             + d.loopWait().multipliedBy(2).toSeconds()

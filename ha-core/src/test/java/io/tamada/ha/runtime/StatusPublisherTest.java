@@ -11,12 +11,12 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-class StatusBoardTest {
+class StatusPublisherTest {
 
     private static final MemberName ME = MemberName.of("me");
 
     private final Clock time = new Clock();
-    private final StatusBoard board = board();
+    private final StatusPublisher statusPublisher = statusPublisher();
     private int looks;
 
     private static final class Clock implements TimeSource {
@@ -33,28 +33,28 @@ class StatusBoardTest {
         }
     }
 
-    private StatusBoard board() {
+    private StatusPublisher statusPublisher() {
         Mailbox mailbox = new WakeUpQueue(time, Duration.ofSeconds(1));
-        World world = QuietWorld.of(ME, time, mailbox);
-        TaskSlot tasks = new TaskSlot(world.postgres(), world.threads(), time, mailbox);
+        EngineContext context = StubContext.of(ME, time, mailbox);
+        TaskSlot tasks = new TaskSlot(context.postgres(), context.threads(), time, mailbox);
         Observer observer =
                 new Observer(
-                        world,
+                        context,
                         MemberSettings.of(ME, "", ""),
                         tasks,
                         new Requests(),
-                        new Pledges(ME, time));
-        return new StatusBoard(world, observer, tasks, new Journal(JournalSink.NONE), "test");
+                        new FailsafeVoteState(ME, time));
+        return new StatusPublisher(context, observer, tasks, new Journal(JournalSink.NONE), "test");
     }
 
     private void askOften() throws InterruptedException {
         for (int i = 0; i < 1000; i++) {
             var _ =
-                    board.fresh(
+                    statusPublisher.fresh(
                             Duration.ZERO,
                             () -> {
                                 looks++;
-                                board.turnBegins();
+                                statusPublisher.cycleStarted();
                             });
         }
     }

@@ -6,35 +6,47 @@ import io.tamada.ha.dcs.ScriptedStore;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.HaPolicy;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.function.Function;
 
 /// What is around an engine of which only a part is looked at: no server, no other members.
-final class QuietWorld {
+final class StubContext {
 
     private static final Duration TTL = Duration.ofSeconds(30);
 
-    private QuietWorld() {}
+    private StubContext() {}
 
-    static World of(MemberName name, TimeSource time, Mailbox mailbox) {
+    static EngineContext of(MemberName name, TimeSource time, Mailbox mailbox) {
+        return of(name, time, mailbox, Watchdog.NONE, new HaPolicy()::decide);
+    }
+
+    static EngineContext of(
+            MemberName name,
+            TimeSource time,
+            Mailbox mailbox,
+            Watchdog watchdog,
+            Function<Observation, Step> policy) {
         ScriptedStore store = new ScriptedStore();
-        return new World(
+        return new EngineContext(
                 "scope",
                 name,
                 store,
                 new LeaseKeeper(store, time, TTL),
                 new NoServer(),
                 new Nobody(),
-                Watchdog.NONE,
+                watchdog,
                 time,
                 Threads.virtual(),
                 mailbox,
                 mailbox,
                 () -> mailbox,
-                new HaPolicy()::decide,
+                policy,
                 JournalSink.NONE,
                 ConfigDocument.EMPTY);
     }

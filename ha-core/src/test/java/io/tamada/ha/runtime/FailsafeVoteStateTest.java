@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The member's word binds it to one at a time.
-class PledgesTest {
+class FailsafeVoteStateTest {
 
     private static final MemberName ME = MemberName.of("me");
     private static final MemberName PRIMARY = MemberName.of("primary");
@@ -23,7 +23,7 @@ class PledgesTest {
     private static final Duration LASTS = Duration.ofSeconds(30);
 
     private long nanos;
-    private final Pledges pledges = new Pledges(ME, new Clock());
+    private final FailsafeVoteState voteState = new FailsafeVoteState(ME, new Clock());
 
     private final class Clock implements TimeSource {
         @Override
@@ -46,11 +46,11 @@ class PledgesTest {
     }
 
     private boolean promises(MemberName primary) {
-        return pledges.promise(ping(primary, true), LASTS) == null;
+        return voteState.promise(ping(primary, true), LASTS) == null;
     }
 
     private boolean votes(MemberName candidate) {
-        return pledges.vote(new Candidacy(candidate, LASTS)) == null;
+        return voteState.vote(new Candidacy(candidate, LASTS)) == null;
     }
 
     @BeforeEach
@@ -94,14 +94,14 @@ class PledgesTest {
     @Test
     void a_shorter_promise_does_not_shorten_the_one_before() {
         assertThat(promises(PRIMARY)).isTrue();
-        assertThat(pledges.promise(ping(PRIMARY, true), Duration.ofSeconds(1))).isNull();
+        assertThat(voteState.promise(ping(PRIMARY, true), Duration.ofSeconds(1))).isNull();
         pass(Duration.ofSeconds(29));
         assertThat(votes(CANDIDATE)).isFalse();
     }
 
     @Test
     void after_the_start_nothing_is_given_that_something_forgotten_may_forbid() {
-        Pledges young = new Pledges(ME, new Clock());
+        FailsafeVoteState young = new FailsafeVoteState(ME, new Clock());
         pass(LASTS.minusNanos(1));
         assertThat(young.vote(new Candidacy(CANDIDATE, LASTS))).contains("just started");
         assertThat(young.promise(ping(PRIMARY, true), LASTS)).contains("just started");
@@ -111,10 +111,10 @@ class PledgesTest {
 
     @Test
     void who_asks_for_the_lease_lets_nobody_go_on_until_it_has_the_answer() {
-        assertThat(pledges.stand(nanos, LASTS)).isTrue();
-        assertThat(pledges.promise(ping(PRIMARY, false), LASTS)).contains("voted for me");
-        pledges.standDown();
-        assertThat(pledges.promise(ping(PRIMARY, false), LASTS)).isNull();
+        assertThat(voteState.declareCandidacy(nanos, LASTS)).isTrue();
+        assertThat(voteState.promise(ping(PRIMARY, false), LASTS)).contains("voted for me");
+        voteState.withdrawCandidacy();
+        assertThat(voteState.promise(ping(PRIMARY, false), LASTS)).isNull();
     }
 
     @Test
@@ -122,17 +122,17 @@ class PledgesTest {
         long decided = nanos;
         pass(Duration.ofMillis(1));
         assertThat(promises(PRIMARY)).isTrue();
-        assertThat(pledges.stand(decided, LASTS)).isFalse();
-        assertThat(pledges.stand(nanos, LASTS)).isTrue();
+        assertThat(voteState.declareCandidacy(decided, LASTS)).isFalse();
+        assertThat(voteState.declareCandidacy(nanos, LASTS)).isTrue();
     }
 
     @Test
     void the_engine_sees_the_promise_to_another_that_binds_longest() {
-        assertThat(pledges.toAnother()).isNull();
+        assertThat(voteState.promiseToAnother()).isNull();
         assertThat(promises(ME)).isTrue();
-        assertThat(pledges.toAnother()).isNull();
+        assertThat(voteState.promiseToAnother()).isNull();
         assertThat(promises(PRIMARY)).isTrue();
-        FailsafePromise promise = Objects.requireNonNull(pledges.toAnother());
+        FailsafePromise promise = Objects.requireNonNull(voteState.promiseToAnother());
         assertThat(promise.ping().name()).isEqualTo(PRIMARY);
         assertThat(promise.untilNanos()).isEqualTo(nanos + LASTS.toNanos());
     }
@@ -142,6 +142,6 @@ class PledgesTest {
         assertThat(promises(PRIMARY)).isTrue();
         pass(LASTS);
         assertThat(promises(ME)).isTrue();
-        assertThat(pledges.toAnother()).isNull();
+        assertThat(voteState.promiseToAnother()).isNull();
     }
 }

@@ -10,14 +10,14 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What every member does in every turn, in part only with a running server.
-final class Duties {
+/// Work that every member does in every HA cycle: configuration and, on a running server, slots.
+final class CommonRules {
 
-    private Duties() {}
+    private CommonRules() {}
 
-    /// Also without a running server: the next copy or start goes by it, so that a mistake that
-    /// keeps the server down can be mended.
-    static @Nullable Decision configure(Deliberation d) {
+    /// Also applies while the server is down. The next clone or start uses the new configuration,
+    /// so a setting that prevents startup can be corrected.
+    static @Nullable Decision configure(DecisionContext d) {
         if (d.seen.settings().equals(d.memory.configured) || !d.notYet(Rule.CONFIGURE)) {
             return null;
         }
@@ -25,23 +25,22 @@ final class Duties {
         return d.operate(Rule.CONFIGURE, new PostgresOrder.Configure(d.seen.settings()));
     }
 
-    /// A failure is tried again in the next turn.
-    static @Nullable Decision configureUntilDone(Deliberation d) {
+    /// A failure is retried in the next HA cycle.
+    static @Nullable Decision configureUntilDone(DecisionContext d) {
         if (d.outcome(Rule.CONFIGURE) instanceof Outcome.OfOrder(OrderResult.Failed(String why))) {
             d.memory.configured = null;
-            d.because("the configuration could not be applied: " + why);
+            d.because("failed to apply the configuration: " + why);
         }
         return configure(d);
     }
 
-    static @Nullable Decision ofEverybody(Deliberation d, ClusterView view) {
+    static @Nullable Decision perform(DecisionContext d, ClusterView view) {
         Decision configure = configureUntilDone(d);
         return configure != null ? configure : slots(d, view, false);
     }
 
-    /// For a view that may be outdated: moves the slots that exist, and neither creates nor drops
-    /// any.
-    static @Nullable Decision advanceSlots(Deliberation d, ClusterView view) {
+    /// Advances existing slots without creating or dropping any, because the view may be outdated.
+    static @Nullable Decision advanceSlots(DecisionContext d, ClusterView view) {
         LocalPostgres.Server server = d.seen.postgres().running();
         if (server == null || !d.seen.settings().useSlots() || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
@@ -57,12 +56,12 @@ final class Duties {
                             || !SlotPlanner.isOfKind(wanted.getValue().definition(), slot);
                 });
         SlotPlan plan = new SlotPlan(existing, full.ignored(), true, false);
-        return SlotPlanner.isInLine(plan, server.slots(), false)
+        return SlotPlanner.isSatisfied(plan, server.slots(), false)
                 ? null
                 : d.operate(Rule.SYNC_SLOTS, new PostgresOrder.SyncSlots(plan));
     }
 
-    static @Nullable Decision slots(Deliberation d, ClusterView view, boolean keepUnknown) {
+    static @Nullable Decision slots(DecisionContext d, ClusterView view, boolean keepUnknown) {
         LocalPostgres.Server server = d.seen.postgres().running();
         if (server == null || view.config() == null || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
@@ -71,11 +70,11 @@ final class Duties {
                 d.seen.settings().useSlots() ? SlotPlanner.plan(d, view) : SlotPlanner.noSlots(d);
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
-        if (SlotPlanner.isInLine(plan, server.slots(), standby)) {
+        if (SlotPlanner.isSatisfied(plan, server.slots(), standby)) {
             return null;
         }
         boolean merelyBehind =
-                SlotPlanner.isInLine(plan.withoutPositions(), server.slots(), standby);
+                SlotPlanner.isSatisfied(plan.withoutPositions(), server.slots(), standby);
         return d.operate(
                 Rule.SYNC_SLOTS,
                 new PostgresOrder.SyncSlots(merelyBehind ? plan.keepingUnknown() : plan));

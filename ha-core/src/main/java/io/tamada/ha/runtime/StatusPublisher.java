@@ -45,16 +45,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Where the loop leaves what others may know: the snapshot, the member's own key, events.
-final class StatusBoard {
+/// Publishes the results of the HA loop: the status snapshot, the member key and events.
+final class StatusPublisher {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
-    /// What members of a mixed cluster take us for: it decides which of their compatibility
-    /// switches are on.
+    /// The Patroni version published to a mixed cluster. Patroni members use it to select
+    /// compatibility behavior.
     static final String COMPATIBLE_VERSION = "4.1.4";
 
-    private final World world;
+    private final EngineContext context;
     private final Observer observer;
     private final TaskSlot tasks;
     private final Journal journal;
@@ -63,32 +63,37 @@ final class StatusBoard {
     private final List<HaListener> listeners = new CopyOnWriteArrayList<>();
 
     private final Queue<Mailbox> waiting = new ConcurrentLinkedQueue<>();
-    private final LookPace pace;
+    private final RefreshRateLimiter refreshLimiter;
 
-    // Written by the loop alone.
-    private final AtomicLong turnBegun = new AtomicLong();
-    private volatile long turnPublished;
+    // Written only by the HA loop.
+    private final AtomicLong cyclesStarted = new AtomicLong();
+    private volatile long cyclePublished;
     private volatile HaStatus status;
-    private HaStatus told;
+    private HaStatus lastEmitted;
     private @Nullable HeldLease lastLease;
     private final Alarms alarms = new Alarms();
 
-    StatusBoard(World world, Observer observer, TaskSlot tasks, Journal journal, String software) {
-        this.world = world;
+    StatusPublisher(
+            EngineContext context,
+            Observer observer,
+            TaskSlot tasks,
+            Journal journal,
+            String software) {
+        this.context = context;
         this.observer = observer;
         this.tasks = tasks;
         this.journal = journal;
         this.software = software;
-        this.publisher = new MemberPublisher(world.store(), world.time());
-        this.pace = new LookPace(world.time().nanos());
+        this.publisher = new MemberPublisher(context.store(), context.time());
+        this.refreshLimiter = new RefreshRateLimiter(context.time().nanos());
         this.status = before();
-        this.told = status;
+        this.lastEmitted = status;
     }
 
     private HaStatus before() {
-        long now = world.time().nanos();
+        long now = context.time().nanos();
         return new HaStatus(
-                world.scope(),
+                context.scope(),
                 observer.me(),
                 observer.me().tags(),
                 observer.settings(),
@@ -96,7 +101,7 @@ final class StatusBoard {
                 now,
                 null,
                 false,
-                new LocalPostgres.NoData("not looked at yet"),
+                new LocalPostgres.NoData("not probed yet"),
                 PostgresState.STOPPED,
                 MemberRole.UNINITIALIZED,
                 null,
@@ -121,49 +126,49 @@ final class StatusBoard {
         return status;
     }
 
-    /// Waits for the snapshot of a turn that has not begun yet.
+    /// Waits for the snapshot of an HA cycle that has not started yet.
     ///
-    /// A position that is final already does not change, so it is not waited for. Who asks more
-    /// often than the engine may be [made to look][LookPace] waits a little longer.
+    /// Returns immediately if the WAL position is final, because it cannot change. Callers that
+    /// exceed the [rate limit][RefreshRateLimiter] wait slightly longer.
     HaStatus fresh(Duration atMost, Runnable wake) throws InterruptedException {
         if (status.generation() != null) {
             return status;
         }
-        Mailbox news = world.mailboxes().get();
-        waiting.add(news);
+        Mailbox signal = context.mailboxes().get();
+        waiting.add(signal);
         try {
-            long wanted = turnBegun.get() + 1;
-            long until = world.time().nanos() + atMost.toNanos();
-            long next = pace.nextNanos();
-            awaitTurn(wanted, news, next - until < 0 ? next : until);
-            if (turnBegun.get() < wanted && next - world.time().nanos() <= 0) {
+            long wanted = cyclesStarted.get() + 1;
+            long until = context.time().nanos() + atMost.toNanos();
+            long next = refreshLimiter.nextNanos();
+            awaitCycle(wanted, signal, next - until < 0 ? next : until);
+            if (cyclesStarted.get() < wanted && next - context.time().nanos() <= 0) {
                 wake.run();
             }
-            awaitTurn(wanted, news, until);
+            awaitCycle(wanted, signal, until);
         } finally {
-            waiting.remove(news);
+            waiting.remove(signal);
         }
         return status;
     }
 
-    private void awaitTurn(long wanted, Mailbox news, long until) throws InterruptedException {
-        while (turnPublished < wanted
+    private void awaitCycle(long wanted, Mailbox signal, long until) throws InterruptedException {
+        while (cyclePublished < wanted
                 && status.generation() == null
-                && until - world.time().nanos() > 0) {
-            var _ = news.await(until);
+                && until - context.time().nanos() > 0) {
+            var _ = signal.await(until);
         }
     }
 
-    /// A turn begins: what it will publish is newer than now.
-    void turnBegins() {
-        pace.looks(world.time().nanos());
-        turnBegun.incrementAndGet();
+    /// Marks the start of a cycle, whose snapshot will be newer than this call.
+    void cycleStarted() {
+        refreshLimiter.recordCycle(context.time().nanos());
+        cyclesStarted.incrementAndGet();
     }
 
     private void show(HaStatus now) {
         status = now;
-        turnPublished = turnBegun.get();
-        waiting.forEach(news -> news.post(WakeReason.REQUEST));
+        cyclePublished = cyclesStarted.get();
+        waiting.forEach(signal -> signal.post(WakeReason.REQUEST));
     }
 
     Subscription listen(HaListener listener) {
@@ -171,56 +176,59 @@ final class StatusBoard {
         return () -> listeners.remove(listener);
     }
 
-    // ---- the end of a turn
+    // ---- end of a cycle
 
-    void publish(Observation seen, Step step, long nextLook, TurnTimes times)
+    void publish(Observation seen, Step step, long nextCycleNanos, TurnTimes times)
             throws InterruptedException {
         HaStatus now =
                 snapshot(
                         seen,
                         step,
-                        new TurnEnd(
-                                world.time().nanos(), nextLook, times, step.memory().generation()));
+                        new CycleEnd(
+                                context.time().nanos(),
+                                nextCycleNanos,
+                                times,
+                                step.memory().generation()));
         show(now);
         if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                 && !DuplicateName.isTaken(seen)) {
             var timings = seen.settings().timings();
             publisher.publish(
                     DuplicateName.isForeign(seen)
-                            ? view.toBuilder().withoutMember(world.name()).build()
+                            ? view.toBuilder().withoutMember(context.name()).build()
                             : view,
                     member(now, seen, step.memory()),
                     seen.lease() != null,
                     timings.ttl(),
                     timings.loopWait(),
                     observer.deadlines().store(seen.settings()));
-            world.peers().keepWarm(others(view));
+            context.peers().keepWarm(others(view));
         }
-        tell(told, now);
-        told = now;
+        emit(lastEmitted, now);
+        lastEmitted = now;
     }
 
     private List<Peer> others(ClusterView view) {
         return view.members().values().stream()
-                .filter(m -> m.apiUrl() != null && !m.name().equals(world.name()))
+                .filter(m -> m.apiUrl() != null && !m.name().equals(context.name()))
                 .map(m -> new Peer(m.name(), Objects.requireNonNull(m.apiUrl())))
                 .toList();
     }
 
-    /// In the middle of a turn. Where clients are to go follows at once: a new primary has much to
-    /// do before its first turn ends, and one that gave up its lease, too.
+    /// Updates the snapshot during a cycle, so that client routing changes immediately. A new
+    /// primary, or one that has released its lease, has much to do before the cycle ends.
     ///
-    /// Who waits for a turn to end goes on waiting, and no position is called final.
+    /// Callers that wait for the end of a cycle keep waiting, and no position is reported as final.
     void showChange(Observation seen, Step step) {
         HaStatus before = status;
-        boolean leads = observer.edgeNanos() != null;
+        boolean leads = observer.expiryNanos() != null;
         if (leads != (before.leaseEdgeNanos() != null)
                 || !observer.postgres().getClass().equals(before.postgres().getClass())) {
             status =
                     snapshot(
                             seen,
                             step,
-                            new TurnEnd(
+                            new CycleEnd(
                                     before.turnAtNanos(),
                                     before.nextTurnNanos(),
                                     before.turnTimes(),
@@ -228,13 +236,13 @@ final class StatusBoard {
         }
     }
 
-    /// How the last turn ended.
+    /// The state at the end of the last cycle.
     ///
     /// @param generation null unless the position was final
-    private record TurnEnd(
+    private record CycleEnd(
             long atNanos, long nextNanos, TurnTimes times, @Nullable String generation) {}
 
-    private HaStatus snapshot(Observation seen, Step step, TurnEnd last) {
+    private HaStatus snapshot(Observation seen, Step step, CycleEnd last) {
         Memory memory = step.memory();
         LocalPostgres postgres = observer.postgres();
         boolean leads = seen.lease() != null;
@@ -246,7 +254,7 @@ final class StatusBoard {
             alarms.copyBegins();
         }
         return new HaStatus(
-                world.scope(),
+                context.scope(),
                 seen.me(),
                 tags,
                 seen.settings(),
@@ -255,9 +263,10 @@ final class StatusBoard {
                 observer.lastViewWall(),
                 seen.store() instanceof StoreAnswer.Seen,
                 postgres,
-                Describe.state(postgres, task, tasks.state(), seen.settings().paused()),
-                // In pause nobody demotes a primary that an operator has stopped.
-                Describe.role(
+                MemberStates.state(postgres, task, tasks.state(), seen.settings().paused()),
+                // In maintenance mode the agent does not demote a primary that an operator has
+                // stopped.
+                MemberStates.role(
                         postgres,
                         leads
                                 || (seen.settings().paused()
@@ -267,7 +276,7 @@ final class StatusBoard {
                 postgres.systemId(),
                 server == null ? PendingRestart.NONE : server.pendingRestart(),
                 memory.scheduledRestart(),
-                observer.edgeNanos(),
+                observer.expiryNanos(),
                 memory.consentUntilNanos() != 0 || promiseRuns(seen),
                 !seen.watchdogHealthy()
                         || Alarm.ofStorage(seen) != null
@@ -275,7 +284,7 @@ final class StatusBoard {
                         || (!leads
                                 && (ConnectionRules.refusesClients(seen)
                                         || seen.now() < memory.noRaceUntilNanos())),
-                alarms.of(seen, step, observer.postgres(), world.postgres().problems()),
+                alarms.of(seen, step, observer.postgres(), context.postgres().problems()),
                 last.generation(),
                 task instanceof TaskView.Running(var running, _, _) ? running.title() : null,
                 tasks.detail(),
@@ -294,7 +303,7 @@ final class StatusBoard {
                 && promise.untilNanos() - seen.now() > 0;
     }
 
-    // ---- the member's own key
+    // ---- member key
 
     private MemberStatus member(HaStatus now, Observation seen, Memory memory) {
         MemberStatus.Builder b =
@@ -326,13 +335,13 @@ final class StatusBoard {
                     LocalPostgres.Starting _,
                     LocalPostgres.Stopping _,
                     LocalPostgres.Unresponsive _ -> {
-                // Nothing is known of positions.
+                // No positions are known.
             }
         }
         return b.build();
     }
 
-    /// What only this software publishes.
+    /// Returns the fields that Patroni does not publish.
     private ConfigDocument own(HaStatus now, Observation seen, Memory memory) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put(MemberStatus.SOFTWARE, software);
@@ -367,7 +376,7 @@ final class StatusBoard {
         return ConfigDocument.of(own);
     }
 
-    /// A lease that was lost counts until the server has stopped. One that was released does not.
+    /// A lost lease is published until the server has stopped. A released lease is not.
     private @Nullable HeldLease leaseActedOn(Observation seen, Memory memory) {
         SteppingDown down = memory.steppingDown();
         boolean over =
@@ -384,49 +393,51 @@ final class StatusBoard {
     // ---- events
 
     void taskEnded(TaskView.Ended ended) {
-        alarms.taskEnded(ended, world.time().nanos());
-        tell(
+        alarms.taskEnded(ended, context.time().nanos());
+        emit(
                 new HaEvent.TaskEnded(
-                        world.time().wall(), ended.task().title(), String.valueOf(ended.result())));
+                        context.time().wall(),
+                        ended.task().title(),
+                        String.valueOf(ended.result())));
     }
 
-    private void tell(HaStatus before, HaStatus now) {
-        Instant at = world.time().wall();
+    private void emit(HaStatus before, HaStatus now) {
+        Instant at = context.time().wall();
         if (before.role() != now.role()) {
-            tell(new HaEvent.RoleChanged(at, before.role(), now.role()));
+            emit(new HaEvent.RoleChanged(at, before.role(), now.role()));
         }
         if (before.state() != now.state()) {
-            tell(new HaEvent.StateChanged(at, before.state(), now.state()));
+            emit(new HaEvent.StateChanged(at, before.state(), now.state()));
         }
         if (!Objects.equals(leader(before), leader(now))) {
-            tell(new HaEvent.LeaderChanged(at, leader(now)));
+            emit(new HaEvent.LeaderChanged(at, leader(now)));
         }
-        tellOfMembers(at, before.view(), now.view());
+        emitMemberEvents(at, before.view(), now.view());
         if (before.leaseEdgeNanos() == null && now.leaseEdgeNanos() != null) {
-            tell(new HaEvent.LeaseAcquired(at));
+            emit(new HaEvent.LeaseAcquired(at));
         }
         if (before.leaseEdgeNanos() != null && now.leaseEdgeNanos() == null) {
-            tell(new HaEvent.LeaseLost(at, now.decision()));
+            emit(new HaEvent.LeaseLost(at, now.decision()));
         }
         if (before.storeReachable() && !now.storeReachable()) {
-            tell(new HaEvent.StoreSilent(at, now.decision()));
+            emit(new HaEvent.StoreSilent(at, now.decision()));
         }
         if (!before.storeReachable() && now.storeReachable()) {
-            tell(new HaEvent.StoreBack(at));
+            emit(new HaEvent.StoreBack(at));
         }
         ClusterSettings settings = now.settings();
         if (!before.settings().equals(settings)) {
             settings.problems()
                     .forEach(p -> LOG.log(System.Logger.Level.WARNING, "configuration: " + p));
-            tell(new HaEvent.ConfigChanged(at, settings));
+            emit(new HaEvent.ConfigChanged(at, settings));
         }
         if (!before.rule().equals(now.rule())) {
-            tell(new HaEvent.Decided(at, now.rule(), now.decision()));
+            emit(new HaEvent.Decided(at, now.rule(), now.decision()));
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same view says the same; equal ones are compared
-    private void tellOfMembers(
+    @SuppressWarnings("ReferenceEquality") // a fast path; distinct views are compared below
+    private void emitMemberEvents(
             Instant at, @Nullable ClusterView before, @Nullable ClusterView now) {
         if (now == null || now == before) {
             return;
@@ -439,12 +450,12 @@ final class StatusBoard {
                     if (last == null
                             || !last.role().equals(member.role())
                             || !stateWord(last).equals(state)) {
-                        tell(new HaEvent.MemberChanged(at, name, member.role(), state));
+                        emit(new HaEvent.MemberChanged(at, name, member.role(), state));
                     }
                 });
         known.keySet().stream()
                 .filter(name -> !now.members().containsKey(name))
-                .forEach(name -> tell(new HaEvent.MemberChanged(at, name, null, null)));
+                .forEach(name -> emit(new HaEvent.MemberChanged(at, name, null, null)));
     }
 
     private static String stateWord(MemberStatus member) {
@@ -456,12 +467,12 @@ final class StatusBoard {
         return s.view() == null ? null : s.view().leaderName();
     }
 
-    private void tell(HaEvent event) {
+    private void emit(HaEvent event) {
         for (HaListener listener : listeners) {
             try {
                 listener.on(event);
             } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.WARNING, "a listener broke on " + event, e);
+                LOG.log(System.Logger.Level.WARNING, "A listener failed on event " + event, e);
             }
         }
     }

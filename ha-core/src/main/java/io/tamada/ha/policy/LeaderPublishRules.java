@@ -20,16 +20,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader tells the others through the store: history, positions, failsafe members.
-/// Written when changed.
-final class LeaderNews {
+/// Rules for publishing the timeline history, WAL positions and failsafe list. The leader writes
+/// each key only when it changes.
+final class LeaderPublishRules {
 
     private static final DateTimeFormatter WHEN =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSxxx");
 
-    private LeaderNews() {}
+    private LeaderPublishRules() {}
 
-    static @Nullable Decision of(Deliberation d, ClusterView view) {
+    static @Nullable Decision of(DecisionContext d, ClusterView view) {
         TimelineHistory history = history(d, view);
         if (history != null && !history.equals(view.history()) && d.notYet(Rule.PUBLISH_HISTORY)) {
             return d.write(
@@ -40,13 +40,13 @@ final class LeaderNews {
             return d.write(
                     Rule.PUBLISH_STATUS, new DcsEntry.Status(status), Precondition.whatever());
         }
-        return FailsafeDuty.keep(d, view);
+        return FailsafeListRules.keep(d, view);
     }
 
     // ---- history
 
-    /// The history to be published; null when there is nothing to say.
-    private static @Nullable TimelineHistory history(Deliberation d, ClusterView view) {
+    /// Returns the history to publish; null if there is no change.
+    private static @Nullable TimelineHistory history(DecisionContext d, ClusterView view) {
         if (d.seen.postgres() instanceof LocalPostgres.Standby s && d.standbyCluster()) {
             return asFollowed(view.history(), s);
         }
@@ -71,9 +71,9 @@ final class LeaderNews {
         return p.history() == null ? null : annotated(d, p.history(), stored);
     }
 
-    /// A standby cluster goes the way of the one that it follows. If its own past went further,
-    /// that part was given up: kept, it would bar all members from the race once they follow
-    /// nobody.
+    /// A standby cluster follows the timelines of its source. Its own later history was abandoned
+    /// and is removed, because it would exclude all members from the race once the cluster is
+    /// promoted.
     private static @Nullable TimelineHistory asFollowed(
             @Nullable TimelineHistory stored, LocalPostgres.Standby leader) {
         Timeline now = leader.server().timeline();
@@ -85,10 +85,10 @@ final class LeaderNews {
                                 .toList());
     }
 
-    /// The server's history with what only the store knows: when each switch was, and who was
-    /// promoted.
+    /// Adds the details that only the DCS has to the server's history: the time of each switch and
+    /// the promoted member.
     private static TimelineHistory annotated(
-            Deliberation d, TimelineHistory local, @Nullable TimelineHistory stored) {
+            DecisionContext d, TimelineHistory local, @Nullable TimelineHistory stored) {
         List<TimelineHistory.Switch> lines = new ArrayList<>();
         for (TimelineHistory.Switch line : local.switches()) {
             boolean newest = line.equals(local.last());
@@ -122,7 +122,7 @@ final class LeaderNews {
 
     // ---- status
 
-    private static @Nullable ClusterStatus status(Deliberation d, ClusterView view) {
+    private static @Nullable ClusterStatus status(DecisionContext d, ClusterView view) {
         Lsn position =
                 switch (d.seen.postgres()) {
                     case LocalPostgres.Primary p -> p.position();
@@ -155,8 +155,8 @@ final class LeaderNews {
         return new ClusterStatus(position, slots, retained(d, view));
     }
 
-    /// Slots of members seen within `member_slots_ttl`, except permanent ones.
-    private static Set<String> retained(Deliberation d, ClusterView view) {
+    /// Returns the slots of members seen within `member_slots_ttl`, excluding permanent slots.
+    private static Set<String> retained(DecisionContext d, ClusterView view) {
         long ttl = d.seen.settings().memberSlotsTtl().toNanos();
         if (ttl == 0) {
             return Set.of();

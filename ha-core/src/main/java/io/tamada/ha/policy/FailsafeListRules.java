@@ -14,31 +14,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The leader keeps the list of those who decide, while the store is silent, whether it may go on.
+/// Maintains the failsafe list on the leader.
 ///
-/// It relies on a list only when it has written it itself under its lease. Each write names the
-/// revision that it replaces, so one that is applied voids whatever former leaders, or this one,
-/// had sent and nobody had answered. It also proves that the lease was asked for by the list that
-/// still counts.
-final class FailsafeDuty {
+/// The leader relies only on a list that it wrote under its current lease. Each write is
+/// conditional on the previous revision, so an applied write invalidates all earlier writes with an
+/// unknown result, from any leader. It also proves that the lease was requested under the list that
+/// is still in effect.
+final class FailsafeListRules {
 
-    private FailsafeDuty() {}
+    private FailsafeListRules() {}
 
-    /// Somebody goes by the list: the mode is on, or it was and its last list has not been taken
-    /// back.
-    static boolean isInForce(Deliberation d, FailsafeList list) {
+    /// Whether the list is in use: failsafe mode is on, or the last list that requires votes has
+    /// not been withdrawn.
+    static boolean isInForce(DecisionContext d, FailsafeList list) {
         return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
     }
 
-    /// A lease that is new counts only if the list is still the one that it was asked for by, and
-    /// the votes still bind: else another may have led, and have been let go on, in between.
-    static @Nullable Decision prove(Deliberation d, ClusterView view) {
+    /// A new lease is valid only if the list has not changed since the request and the votes are
+    /// still binding. Otherwise another member may have become the leader and obtained consent in
+    /// between.
+    static @Nullable Decision prove(DecisionContext d, ClusterView view) {
         Revision asked = d.memory.listWhenAsked;
         if (asked == null) {
             return null;
         }
         Duration lasts = view.failsafe().value().promise();
-        boolean late = lasts != null && d.longAgo(d.memory.consentAskedNanos, lasts);
+        boolean late = lasts != null && d.hasElapsed(d.memory.consentAskedNanos, lasts);
         if (late || !asked.equals(view.failsafe().revision())) {
             return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
         }
@@ -51,8 +52,8 @@ final class FailsafeDuty {
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
 
-    /// In every turn: the list names all members, by the rule that is configured.
-    static @Nullable Decision keep(Deliberation d, ClusterView view) {
+    /// Updates the list in every HA cycle to match the members and the configured mode.
+    static @Nullable Decision keep(DecisionContext d, ClusterView view) {
         FailsafeList stored = view.failsafe().value();
         if (!isInForce(d, stored) || !d.notYet(Rule.PUBLISH_FAILSAFE)) {
             return null;
@@ -61,12 +62,11 @@ final class FailsafeDuty {
         return certain && wanted(d, view).equals(stored) ? null : write(d, view);
     }
 
-    private static Decision write(Deliberation d, ClusterView view) {
+    private static Decision write(DecisionContext d, ClusterView view) {
         FailsafeList list = wanted(d, view);
         if (d.seen.settings().failsafe() == FailsafeMode.QUORUM && !list.needsVotes()) {
             d.because(
-                    "failsafe_mode: quorum needs three members, all with an agent that votes; until"
-                            + " then every member has to consent");
+                    "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
         }
         return d.write(
                 Rule.PUBLISH_FAILSAFE,
@@ -74,8 +74,8 @@ final class FailsafeDuty {
                 Precondition.at(view.failsafe().revision()));
     }
 
-    /// All members that can be asked, as the view has them, and me.
-    static FailsafeList wanted(Deliberation d, ClusterView view) {
+    /// Returns the list of this member and all members in the view that have a REST API URL.
+    static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d, view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
         members.put(d.me(), d.seen.me().apiUrl());
@@ -87,7 +87,7 @@ final class FailsafeDuty {
         return new FailsafeList(members, majority ? d.ttl() : null);
     }
 
-    private static boolean votes(Deliberation d, ClusterView view, MemberName name) {
+    private static boolean votes(DecisionContext d, ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
         return name.equals(d.me()) || (member != null && member.software() != null);
     }

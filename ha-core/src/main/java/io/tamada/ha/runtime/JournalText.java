@@ -13,16 +13,16 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.OrderResult;
 import org.jspecify.annotations.Nullable;
 
-/// What was seen and what came of it, in a few words for the journal.
-final class Phrases {
+/// Formats observations and outcomes for the journal.
+final class JournalText {
 
-    private Phrases() {}
+    private JournalText() {}
 
     static String seen(Observation seen) {
         String lease =
                 seen.lease() == null
                         ? "no lease"
-                        : "lease for another "
+                        : "lease expires in "
                                 + seen.lease().remainingAt(seen.now()).toMillis()
                                 + " ms";
         return store(seen.store())
@@ -35,12 +35,12 @@ final class Phrases {
 
     private static String store(StoreAnswer store) {
         return switch (store) {
-            case StoreAnswer.Silent(String problem) -> "store silent: " + problem;
+            case StoreAnswer.Silent(String problem) -> "DCS unreachable: " + problem;
             case StoreAnswer.Seen(ClusterView view) -> {
                 String leader =
                         view.leader() instanceof LeaderKey.HeldBy(MemberName name, _, _)
-                                ? name + " leads"
-                                : "nobody leads";
+                                ? name + " is the leader"
+                                : "no leader";
                 yield leader + ", members " + view.members().keySet();
             }
         };
@@ -61,7 +61,7 @@ final class Phrases {
                             + (s.control() == null ? "" : ", " + s.control().state().text());
             case LocalPostgres.Starting s -> "starting for " + s.elapsed().toMillis() + " ms";
             case LocalPostgres.Stopping _ -> "stopping";
-            case LocalPostgres.Unresponsive u -> "not answering: " + u.problem();
+            case LocalPostgres.Unresponsive u -> "not responding: " + u.problem();
             case LocalPostgres.NoData(String problem) ->
                     problem == null ? "no data" : "data unreadable: " + problem;
         };
@@ -92,7 +92,7 @@ final class Phrases {
             case Outcome.OfOrder(OrderResult.Failed(String problem)) -> "failed: " + problem;
             case Outcome.OfGuard(boolean ok) -> ok ? "done" : "failed";
             case Outcome.OfFence(boolean certain) ->
-                    certain ? "no server lives" : "a server may still live";
+                    certain ? "PostgreSQL is stopped" : "PostgreSQL may still be running";
         };
     }
 }

@@ -8,15 +8,18 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import org.jspecify.annotations.Nullable;
 
-/// What a member calls its state and its role, from what was seen.
-final class Describe {
+/// Derives the published state and role of a member from an observation.
+final class MemberStates {
 
-    private Describe() {}
+    private MemberStates() {}
 
     static PostgresState state(
-            LocalPostgres postgres, TaskView task, @Nullable PostgresState told, boolean paused) {
-        if (told != null) {
-            return told;
+            LocalPostgres postgres,
+            TaskView task,
+            @Nullable PostgresState reported,
+            boolean paused) {
+        if (reported != null) {
+            return reported;
         }
         PostgresTask running = task instanceof TaskView.Running(PostgresTask t, _, _) ? t : null;
         if (running instanceof PostgresTask.Clone || running instanceof PostgresTask.Reinitialize) {

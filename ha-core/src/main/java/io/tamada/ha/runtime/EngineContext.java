@@ -16,11 +16,11 @@ import io.tamada.ha.time.TimeSource;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Everything around the engine, put together once.
+/// The dependencies of the engine.
 ///
-/// @param mailboxes more of them, for threads that wait for the engine
-/// @param ownConfig the configuration to begin with: the cached one, else that of the bootstrap
-public record World(
+/// @param mailboxes creates mailboxes for threads that wait for the engine
+/// @param ownConfig the initial configuration: the cached one, or else the bootstrap configuration
+public record EngineContext(
         String scope,
         MemberName name,
         DistributedConfigStore store,

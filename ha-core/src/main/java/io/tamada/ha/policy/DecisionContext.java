@@ -25,17 +25,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One decision in the making: what was seen, what will be remembered, what was set aside and why.
+/// The working state of one decision: the observation, the next memory, and the reasons for
+/// rejected alternatives.
 ///
-/// Mutable, but it never leaves [HaPolicy#decide], which stays a pure function.
-final class Deliberation {
+/// It is mutable, but never escapes [HaPolicy#decide], which remains a pure function.
+final class DecisionContext {
 
     final Observation seen;
     final Memory.Draft memory;
     private final List<String> because = new ArrayList<>();
     private String says = "";
 
-    Deliberation(Observation seen) {
+    DecisionContext(Observation seen) {
         this.seen = seen;
         this.memory = seen.memory().edit();
     }
@@ -44,7 +45,7 @@ final class Deliberation {
         return seen.me().name();
     }
 
-    /// The tags in force.
+    /// Returns the effective tags.
     Tags tags() {
         return memory.stream.inForce(seen.me().tags());
     }
@@ -53,7 +54,7 @@ final class Deliberation {
         return seen.settings().paused();
     }
 
-    /// What the DCS holds, with the keys that an election may have set aside.
+    /// Returns the unfiltered DCS state, including keys that an election may ignore.
     ClusterView storedView() {
         return ((StoreAnswer.Seen) seen.store()).view();
     }
@@ -74,12 +75,12 @@ final class Deliberation {
         return seen.settings().timings().loopWait();
     }
 
-    /// A moment of elapsed time that lies `ago` before now or further back.
-    boolean longAgo(long sinceNanos, Duration ago) {
+    /// Whether at least `ago` has elapsed since the given clock reading.
+    boolean hasElapsed(long sinceNanos, Duration ago) {
         return seen.now() - sinceNanos >= ago.toNanos();
     }
 
-    /// Notes why something was not done.
+    /// Records why an alternative was rejected.
     void because(String sentence) {
         because.add(sentence);
     }
@@ -127,18 +128,18 @@ final class Deliberation {
         return new Step(decision, memory.build(), text, because);
     }
 
-    /// True until the rule has fired in this turn.
+    /// Whether the rule has not fired in this HA cycle.
     boolean notYet(Rule rule) {
         return !seen.evidence().has(rule);
     }
 
-    /// The rule fired in this turn, and the store applied its write.
+    /// Whether the rule fired in this HA cycle and the DCS applied its write.
     boolean applied(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfWrite(WriteResult.Applied _);
     }
 
-    /// The rule fired in this turn, and the store granted the lease.
+    /// Whether the rule fired in this HA cycle and the DCS granted the lease.
     boolean granted(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfLease(LeaseResult.Granted _);
@@ -152,7 +153,8 @@ final class Deliberation {
         return seen.evidence().peers().get(peer);
     }
 
-    /// The question to those of the peers that have not answered in this turn; null when all have.
+    /// Returns a request to the peers that have not been queried in this HA cycle; null if there
+    /// are none.
     @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
         Set<Peer> missing =
                 peers.stream().filter(p -> answerOf(p.name()) == null).collect(Collectors.toSet());
@@ -161,14 +163,14 @@ final class Deliberation {
                 : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
     }
 
-    /// Time left on the lease; negative when it is over, null without one.
+    /// Returns the remaining lease time; negative after expiry, null without a lease.
     @Nullable Duration leaseLeft() {
         HeldLease lease = seen.lease();
         return lease == null ? null : lease.remainingAt(seen.now());
     }
 
-    /// How long this member may accept writes, by its lease, by the others' consent, or because
-    /// they wait for a lease whose key has vanished; null when it may not.
+    /// Returns how long this member may accept writes: under its lease, by failsafe consent, or in
+    /// the grace period after its leader key disappeared. Null if it may not.
     @Nullable Duration entitledFor() {
         Duration lease = leaseLeft();
         long until =
@@ -182,20 +184,20 @@ final class Deliberation {
         return lease != null && lease.compareTo(consent) > 0 ? lease : consent;
     }
 
-    /// The shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
+    /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
     ControlData.@Nullable Shutdown shutdown() {
         ControlData control = seen.postgres().control();
         return control == null ? null : control.shutdown();
     }
 
-    /// After a clean shutdown: what standbys can be expected to have.
+    /// Returns the position that standbys should have after a clean shutdown.
     @Nullable Lsn published() {
         ControlData.Shutdown shutdown = shutdown();
         return shutdown == null ? null : shutdown.publish();
     }
 
-    /// How long a server may take to start: as asked for with a restart, else as configured. A
-    /// `primary_start_timeout` of 0 is about crashes only: no server starts in no time.
+    /// Returns the start timeout: that of a restart request, or the configured one. A
+    /// `primary_start_timeout` of 0 applies only to crashes, because every start takes time.
     Duration startTimeout() {
         Duration requested = memory.startTimeout;
         Duration configured = seen.settings().primaryStartTimeout();
@@ -205,8 +207,8 @@ final class Deliberation {
         return configured.isZero() ? Duration.ofMinutes(5) : configured;
     }
 
-    /// How long a start or other long work has made no progress. Where that is not measured, all
-    /// the time that it has taken counts.
+    /// Returns how long a start or another long operation has made no progress. If progress is not
+    /// measured, this is the total elapsed time.
     Duration stalled(Duration elapsed) {
         ServerHealth.Progress progress = seen.health().progress();
         return progress == null ? elapsed : progress.stalled();
@@ -216,7 +218,7 @@ final class Deliberation {
         return a.compareTo(b) <= 0 ? a : b;
     }
 
-    /// Where a standby here should stream from.
+    /// Returns the upstream that the local standby should use.
     Upstream upstream(ClusterView view, @Nullable MemberName leader) {
         return Upstreams.wanted(this, view, leader);
     }

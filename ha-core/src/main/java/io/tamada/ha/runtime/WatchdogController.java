@@ -9,24 +9,25 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.Watchdog;
 
-/// Tells the watchdog what follows from what is seen, whatever is decided: when there is nothing
-/// left to guard, and how long the others' consent lasts.
-final class GuardDuty {
+/// Updates the watchdog from each observation, independently of the decision: disarms it when
+/// fencing is not needed, and passes on the expiry of failsafe consent.
+final class WatchdogController {
 
     private final Watchdog watchdog;
     private long consentUntilNanos;
 
-    /// An order to promote outlives its task, and the agent that gave it.
+    /// A promotion request outlives its task and the agent that issued it.
     private boolean promotionMayStand = true;
 
-    GuardDuty(Watchdog watchdog) {
+    WatchdogController(Watchdog watchdog) {
         this.watchdog = watchdog;
     }
 
-    /// Nothing is guarded in pause, and nothing where no server is writable or is about to be: the
-    /// next one that starts here is a standby, which is left alone, or a primary before which the
-    /// guard is told. What was armed for that stays so for the rest of the turn.
-    void look(Observation seen) {
+    /// Disarms the watchdog in maintenance mode, and when no server accepts writes or is about to.
+    /// The next server to start is either a standby, which needs no fencing, or a primary, for
+    /// which the watchdog is armed first. Once armed for that, it stays armed for the rest of the
+    /// cycle.
+    void update(Observation seen) {
         promotionMayStand = mayStand(seen);
         if ((isHarmless(seen) && !wasJustArmed(seen)) || seen.settings().paused()) {
             watchdog.disable();
@@ -35,8 +36,8 @@ final class GuardDuty {
         }
     }
 
-    /// The agent ends by what it has just seen, and no turn follows that would disarm.
-    void lastLook(Observation seen) {
+    /// Handles the last observation before the agent exits. No later cycle can disarm the watchdog.
+    void beforeExit(Observation seen) {
         if (isHarmless(seen)) {
             watchdog.disable();
         }
@@ -58,7 +59,8 @@ final class GuardDuty {
                 && !(task instanceof PostgresTask.StartStandby);
     }
 
-    /// Until the server is stopped, or the store says that this member doesn't lead: then it was.
+    /// A promotion request remains possible until the server stops or the DCS shows that this
+    /// member is not the leader, which implies that the server was stopped.
     private boolean mayStand(Observation seen) {
         boolean ordered =
                 seen.task() instanceof TaskView.Running(PostgresTask.Promote _, _, _)
@@ -69,7 +71,7 @@ final class GuardDuty {
         return ordered || (promotionMayStand && leads && seen.postgres().isUp());
     }
 
-    /// A primary that goes on without the store leads as long as the others consent.
+    /// Extends the watchdog for a primary that runs by failsafe consent.
     void consented(Memory memory) {
         long until = memory.consentUntilNanos();
         if (until != consentUntilNanos && until != 0) {

@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds members under whose `application_name` somebody else replicates.
+/// Detects members whose `application_name` is used by another replication client.
 ///
 /// PostgreSQL accepts a confirmation from any sender with a listed name. Such a member may lack
-/// acknowledged commits, so it can't be a synchronous standby.
-final class Namesakes {
+/// acknowledged commits, so it cannot be a synchronous standby.
+final class ApplicationNameConflicts {
 
-    /// The time that a member gets to publish that it streams, besides one cycle.
+    /// How long a member has to publish that it is streaming, in addition to one cycle.
     private static final Duration GRACE = Duration.ofSeconds(3);
 
-    private Namesakes() {}
+    private ApplicationNameConflicts() {}
 
-    /// Notes what this look shows.
+    /// Updates the evidence from this observation.
     static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
         if (before.equals(SenderMemory.NONE)
                 && !(seen.postgres() instanceof LocalPostgres.Primary
@@ -36,7 +36,7 @@ final class Namesakes {
         for (MemberName name : names(view)) {
             long senders = senders(seen, name);
             Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
-            // Without slots only the member's key tells the two apart, and it may be a ttl old.
+            // Without slots, only the member key distinguishes the two, and it may be one ttl old.
             boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
             if (last != null
                     && counts
@@ -50,7 +50,7 @@ final class Namesakes {
         return new SenderMemory(denied, duplicate);
     }
 
-    /// The names that somebody else uses, or may be using.
+    /// Returns the names that another client uses or may be using.
     static Set<MemberName> of(Observation seen, ClusterView view, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
@@ -64,9 +64,9 @@ final class Namesakes {
         return found;
     }
 
-    /// The members that must not become or stay synchronous. Without slots a new one has to confirm
-    /// first that it streams.
-    static Set<MemberName> excluded(Deliberation d, ClusterView view) {
+    /// Returns the members that must not become or remain synchronous. Without slots, a new one
+    /// must first publish that it is streaming.
+    static Set<MemberName> excluded(DecisionContext d, ClusterView view) {
         Set<MemberName> excluded = of(d.seen, view, d.memory.senders);
         if (!d.seen.settings().useSlots()) {
             d.memory.senders.deniedSince().keySet().stream()
@@ -76,7 +76,7 @@ final class Namesakes {
         return excluded;
     }
 
-    /// @return null when every sender is who it says it is
+    /// @return null if no name conflict is detected
     static @Nullable String alarm(Observation seen, SenderMemory memory) {
         Set<MemberName> names =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
@@ -87,7 +87,7 @@ final class Namesakes {
                 ? null
                 : "another client replicates under the application_name of "
                         + names
-                        + ", which therefore can't be synchronous; find it in pg_stat_replication and rename it";
+                        + ", which therefore cannot be a synchronous standby; find the client in pg_stat_replication and rename it";
     }
 
     private static Set<MemberName> names(ClusterView view) {
@@ -96,7 +96,7 @@ final class Namesakes {
         return names;
     }
 
-    /// One that catches up may confirm commits before the next look.
+    /// Includes senders in `catchup` state, which may confirm commits before the next probe.
     private static long senders(Observation seen, MemberName name) {
         if (!(seen.postgres() instanceof LocalPostgres.Primary p)
                 || name.equals(seen.me().name())) {

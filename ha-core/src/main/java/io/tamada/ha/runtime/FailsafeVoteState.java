@@ -11,43 +11,43 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The member's word, given to others and to itself: whom it lets go on without the store, and whom
-/// it lets take over. For as long as one binds it, the other is given to nobody else.
+/// The failsafe consents and votes that this member has given, including to itself. While a consent
+/// for one member is binding, no vote is given to another, and vice versa.
 ///
-/// That is what makes the consent of a majority enough: among those who let a primary go on and
-/// those who vote for its successor is at least one who would have had to do both.
+/// This makes a majority sufficient: a majority that consents to a primary and a majority that
+/// votes for its successor share at least one member, which cannot do both.
 ///
-/// What was given before the agent started is forgotten, so where it matters nothing is given until
-/// it has run out. Thread-safe: REST threads give, the loop asks.
-final class Pledges {
+/// The state is lost when the agent restarts, so where it matters nothing is given until earlier
+/// commitments have expired. Thread-safe: REST threads and the HA loop use it.
+final class FailsafeVoteState {
 
     private final MemberName me;
     private final TimeSource time;
     private final long startedNanos;
     private final Map<MemberName, FailsafePromise> promises = new TreeMap<>();
 
-    /// Candidate to when the vote has run out.
+    /// The expiry of the vote for each candidate.
     private final Map<MemberName, Long> votes = new TreeMap<>();
 
-    Pledges(MemberName me, TimeSource time) {
+    FailsafeVoteState(MemberName me, TimeSource time) {
         this.me = me;
         this.time = time;
         this.startedNanos = time.nanos();
     }
 
-    /// Lets a primary go on.
+    /// Gives failsafe consent to a primary.
     ///
-    /// @return null when the promise is given, else why not
+    /// @return null if consent is given; otherwise the reason for refusal
     synchronized @Nullable String promise(FailsafePing ping, Duration lasts) {
         long now = time.nanos();
         forget(now);
         for (MemberName candidate : votes.keySet()) {
             if (!candidate.equals(ping.name())) {
-                return "it has just voted for " + candidate;
+                return "it recently voted for " + candidate;
             }
         }
         if (ping.majority() && mayHaveForgotten(now, lasts)) {
-            return "it has just started, and may have voted for another before";
+            return "it has just started, and may have voted for another member before the restart";
         }
         FailsafePromise before = promises.get(ping.name());
         long until = now + lasts.toNanos();
@@ -58,25 +58,25 @@ final class Pledges {
         return null;
     }
 
-    /// Lets a candidate take over, should it get the lease.
+    /// Votes for a candidate to take over if it acquires the lease.
     ///
-    /// @return null when the vote is given, else why not
+    /// @return null if the vote is given; otherwise the reason for refusal
     synchronized @Nullable String vote(Candidacy candidacy) {
         long now = time.nanos();
         forget(now);
         for (MemberName primary : promises.keySet()) {
             if (!primary.equals(candidacy.name())) {
-                return "it lets " + primary + " go on without the store";
+                return "it gave failsafe consent to " + primary;
             }
         }
         if (mayHaveForgotten(now, candidacy.lasts())) {
-            return "it has just started, and may have let another go on before";
+            return "it has just started, and may have given failsafe consent before the restart";
         }
         votes.merge(candidacy.name(), now + candidacy.lasts().toNanos(), Math::max);
         return null;
     }
 
-    /// What has run out binds nobody.
+    /// Removes expired consents and votes.
     private void forget(long now) {
         promises.values().removeIf(promise -> promise.untilNanos() - now <= 0);
         votes.values().removeIf(until -> until - now <= 0);
@@ -86,12 +86,12 @@ final class Pledges {
         return now - startedNanos < lasts.toNanos();
     }
 
-    /// This member is about to ask for the lease: no other is let go on until it has the answer.
+    /// Records that this member is about to request the lease. It gives no consent to another
+    /// member until it has the result.
     ///
-    /// @param sinceNanos when the decision was made; what was promised by then was taken into
-    ///   account
-    /// @return false when another was let go on since
-    synchronized boolean stand(long sinceNanos, Duration lasts) {
+    /// @param sinceNanos when the decision was made; earlier consents were taken into account
+    /// @return false if another member was given consent since then
+    synchronized boolean declareCandidacy(long sinceNanos, Duration lasts) {
         for (FailsafePromise promise : promises.values()) {
             if (!promise.ping().name().equals(me) && promise.atNanos() - sinceNanos > 0) {
                 return false;
@@ -101,13 +101,14 @@ final class Pledges {
         return true;
     }
 
-    /// The request for the lease was refused, or what it brought was given back.
-    synchronized void standDown() {
+    /// Withdraws the candidacy after the lease was refused or released.
+    synchronized void withdrawCandidacy() {
         votes.remove(me);
     }
 
-    /// The promise to another that binds longest; null when none was given. It may have run out.
-    synchronized @Nullable FailsafePromise toAnother() {
+    /// Returns the consent for another member that expires last; null if there is none. It may have
+    /// expired.
+    synchronized @Nullable FailsafePromise promiseToAnother() {
         return promises.values().stream()
                 .filter(promise -> !promise.ping().name().equals(me))
                 .max(Comparator.comparingLong(FailsafePromise::untilNanos))

@@ -1,0 +1,102 @@
+package io.tamada.ha.runtime;
+
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
+import io.tamada.ha.policy.StoreAnswer;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Writes decisions to the log. Used only by the engine thread.
+///
+/// Each message ends with the rule ID, as in `[rule=promote]`. The ID is a suffix so that messages
+/// taken from Patroni still start with Patroni's text, which alerts and the agent's heartbeat
+/// filter match. The `Lock owner` line and the lines of [CompatibleLog] have no suffix.
+final class DecisionLog {
+
+    private final System.Logger log;
+    private final CompatibleLog compatible;
+
+    private String lastKey = "";
+    private long lastLoggedAt;
+
+    /// Uses the agent's loggers. The agent prints messages from the second one as CRITICAL.
+    DecisionLog() {
+        this(System.getLogger("io.tamada.ha"), System.getLogger("io.tamada.ha.critical"));
+    }
+
+    DecisionLog(System.Logger log, System.Logger critical) {
+        this.log = log;
+        this.compatible = new CompatibleLog(log, critical);
+    }
+
+    /// Logs a decision before it is executed. A watchdog decision is left to [#executed], because
+    /// only then is it known whether there is a watchdog.
+    void decided(Observation seen, Step step) {
+        if (!(step.decision() instanceof Decision.Guard)) {
+            write(seen, step);
+        }
+    }
+
+    /// Logs the outcome of a decision.
+    ///
+    /// @param fenced whether a watchdog or lease guard was active before or after the decision
+    void executed(Observation seen, Step step, @Nullable Outcome outcome, boolean fenced) {
+        if (outcome instanceof Outcome.OfGuard(boolean ok)) {
+            if (ok && !fenced) {
+                return;
+            }
+            write(seen, step);
+        }
+        String result = JournalText.outcome(outcome);
+        log.log(
+                Level.DEBUG,
+                () -> withRule(step.says() + (result.isEmpty() ? "" : " -> " + result), step));
+    }
+
+    /// Logs every action and every change of state, and an unchanged state once per interval.
+    private void write(Observation seen, Step step) {
+        Rule rule = step.decision().rule();
+        boolean hold = step.decision() instanceof Decision.Hold;
+        // Messages of one waiting rule may differ only in a countdown, which is not a change.
+        String key = hold ? rule + " " + owner(seen) : step.says();
+        if (hold && key.equals(lastKey) && seen.now() - lastLoggedAt < interval(seen).toNanos()) {
+            return;
+        }
+        if (!hold && Journal.isRoutine(rule)) {
+            return;
+        }
+        compatible.write(seen, rule);
+        if (hold) {
+            log.log(Level.INFO, "Lock owner: {0}; I am {1}", owner(seen), seen.me().name());
+        }
+        for (String reason : step.because()) {
+            boolean warning = reason.startsWith("ALARM") || reason.startsWith("No active");
+            log.log(warning ? Level.WARNING : Level.INFO, withRule(reason, step));
+        }
+        String prefix = seen.settings().paused() ? "PAUSE: " : "";
+        log.log(Level.INFO, withRule(prefix + step.says(), step));
+        lastKey = key;
+        lastLoggedAt = seen.now();
+    }
+
+    private static String withRule(String message, Step step) {
+        return message + " [rule=" + step.decision().rule().label() + "]";
+    }
+
+    /// One `loop_wait`, or one minute while the DCS is unreachable.
+    private static Duration interval(Observation seen) {
+        return seen.store() instanceof StoreAnswer.Silent
+                ? Duration.ofMinutes(1)
+                : seen.settings().timings().loopWait().minusMillis(100);
+    }
+
+    private static String owner(Observation seen) {
+        return seen.store() instanceof StoreAnswer.Seen(var view) && view.leaderName() != null
+                ? view.leaderName().value()
+                : "None";
+    }
+}

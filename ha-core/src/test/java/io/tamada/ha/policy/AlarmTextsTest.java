@@ -1,0 +1,130 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.model.StorageFault;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// Every alarm states the problem, followed by the action that the operator should take.
+class AlarmTextsTest {
+
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private static void assertAlarm(@Nullable String alarm, String problem, String action) {
+        assertThat(alarm).containsSubsequence(problem, "; ", action);
+    }
+
+    private static @Nullable String alarm(Given member) {
+        Observation seen = member.observation();
+        return Alarm.of(seen, seen.memory());
+    }
+
+    private static @Nullable String afterWaiting(Given member) {
+        Step step =
+                member.remember(m ->
+                                m.waitingSinceNanos = member.observation().now() - LONG.toNanos())
+                        .turn()
+                        .last();
+        return Waits.alarm(member.observation(), step);
+    }
+
+    @Test
+    void failed_copies() {
+        assertAlarm(Alarm.ofMissingCopy("refused"), "refused", "fix the cause");
+        assertAlarm(
+                Alarm.ofFailedCopy(given().observation(), "refused"),
+                "refused",
+                "tamadactl reinit");
+    }
+
+    @Test
+    void a_server_that_cannot_run() {
+        assertAlarm(
+                alarm(given().storage(new StorageFault("disk full; free space", true, LONG))),
+                "disk full",
+                "free space");
+        assertAlarm(
+                alarm(
+                        given().postgres(
+                                        new LocalPostgres.Stopped(
+                                                null, false, true, false, "bad setting"))),
+                "bad setting",
+                "check the PostgreSQL log");
+    }
+
+    @Test
+    void data_that_must_be_replaced() {
+        String reinit = "tamadactl reinit CLUSTER a";
+        assertAlarm(
+                alarm(given().rewind(new RewindState.Needed("two branches", false))),
+                "diverged",
+                reinit);
+        assertAlarm(
+                alarm(given().rewind(new RewindState.Failed("no space"))),
+                "pg_rewind failed",
+                reinit);
+        assertAlarm(
+                alarm(given().data(new DataFacts(Set.of(), null, DataFacts.Interrupted.REWIND))),
+                "pg_rewind was interrupted",
+                reinit);
+        MissingWal missing = new MissingWal("WAL removed", false, LONG);
+        assertAlarm(alarm(given().missingWal(missing)), "WAL removed", reinit);
+        assertAlarm(
+                alarm(given().standbyCluster().iLead().missingWal(missing)),
+                "WAL removed",
+                "switch over");
+    }
+
+    @Test
+    void failing_connections() {
+        for (Cause cause : Cause.values()) {
+            String action =
+                    switch (cause) {
+                        case LOGIN_REFUSED -> "correct postgresql.authentication.superuser";
+                        case NO_FREE_CONNECTION -> "increase max_connections";
+                        case OVERLOADED -> "reduce the load";
+                        case MONITORING_FAILS -> "check the PostgreSQL log";
+                        case NOT_ACCEPTING -> "tamadactl failover";
+                    };
+            assertAlarm(
+                    ConnectionRules.alarm(given().connectionsFail(cause, LONG).observation()),
+                    "PostgreSQL",
+                    action);
+        }
+    }
+
+    @Test
+    void long_waits() {
+        assertAlarm(
+                afterWaiting(given().storeSilent()),
+                "DCS is not accessible",
+                "restore the connection");
+        assertAlarm(
+                afterWaiting(given().nobodyLeads().tag("nofailover", true)),
+                "no leader",
+                "tamadactl failover");
+        assertAlarm(
+                afterWaiting(given().starting(true, LONG).stalledFor(LONG)),
+                "makes no progress",
+                "check the logs");
+    }
+
+    @Test
+    void a_standby_without_wal() {
+        Given standby = given();
+        long since = standby.observation().now() - LONG.toNanos();
+        Observation seen =
+                standby.remember(m -> m.stream = new StreamMemory(Lsn.ZERO, since, since, null))
+                        .observation();
+        assertAlarm(StarvedStandby.alarm(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
+    }
+}

@@ -1,0 +1,204 @@
+package io.tamada.ha.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.JournalSink;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.policy.CoordinationStep;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
+import io.tamada.ha.port.Mailbox;
+import io.tamada.ha.port.Watchdog;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
+import java.text.MessageFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.ResourceBundle;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// What the HA loop logs for a scripted sequence of decisions.
+class DecisionLogTest {
+
+    private static final MemberName ME = MemberName.of("me");
+    private static final Step LEADS =
+            step(
+                    new Decision.Hold(Rule.LEADS, Duration.ZERO),
+                    "no action. I am (me), the leader with the lock");
+    private static final Step ARM =
+            step(new Decision.Guard(Rule.BOOTSTRAP_GUARD, true), Rule.BOOTSTRAP_GUARD.sentence());
+
+    private final List<String> lines = new ArrayList<>();
+
+    @Test
+    void the_heartbeat_starts_with_patronis_text_and_ends_with_the_rule() throws Exception {
+        runCycle(Watchdog.NONE, LEADS);
+        assertThat(lines)
+                .containsExactly(
+                        "INFO Lock owner: None; I am me",
+                        "INFO no action. I am (me), the leader with the lock [rule=leads]");
+    }
+
+    @Test
+    void reasons_and_alarms_carry_the_rule() throws Exception {
+        runCycle(
+                Watchdog.NONE,
+                step(
+                        new Decision.Hold(Rule.FOLLOWS, Duration.ZERO),
+                        "waiting",
+                        "b is behind",
+                        "ALARM: no WAL"));
+        assertThat(lines)
+                .endsWith(
+                        "INFO b is behind [rule=follows]",
+                        "WARNING ALARM: no WAL [rule=follows]",
+                        "INFO waiting [rule=follows]");
+    }
+
+    @Test
+    void patronis_alert_lines_keep_their_text_and_level() throws Exception {
+        runCycle(
+                Watchdog.NONE,
+                step(
+                        new Decision.Coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon()),
+                        "lost"),
+                step(new Decision.Exit(Rule.DUPLICATE_NAME, 1), "duplicate"));
+        assertThat(lines)
+                .containsExactly(
+                        "ERROR failed to update leader lock",
+                        "INFO lost [rule=lease_gone]",
+                        "DEBUG lost [rule=lease_gone]",
+                        "critical ERROR Can't start; there is already a node named 'me' running",
+                        "INFO duplicate [rule=duplicate_name]");
+    }
+
+    @Test
+    void fencing_is_not_mentioned_without_a_watchdog() throws Exception {
+        runCycle(
+                Watchdog.NONE,
+                ARM,
+                step(new Decision.Guard(Rule.GUARD, true), Rule.GUARD.sentence()),
+                LEADS);
+        assertThat(lines).isNotEmpty().noneMatch(line -> line.contains("fencing"));
+    }
+
+    @Test
+    void fencing_is_logged_for_a_watchdog_that_starts_on_activation() throws Exception {
+        runCycle(new Device(true), ARM, LEADS);
+        assertThat(lines).contains("INFO " + ARM.says() + " [rule=bootstrap_guard]");
+    }
+
+    @Test
+    void a_failed_activation_is_logged() throws Exception {
+        runCycle(new Device(false), ARM, LEADS);
+        assertThat(lines).contains("DEBUG " + ARM.says() + " -> failed [rule=bootstrap_guard]");
+    }
+
+    private static Step step(Decision decision, String message, String... reasons) {
+        return new Step(decision, Memory.EMPTY, message, List.of(reasons));
+    }
+
+    private void runCycle(Watchdog watchdog, Step... steps) throws InterruptedException {
+        TimeSource time = new SystemTime();
+        Mailbox mailbox = new WakeUpQueue(time, Duration.ofSeconds(1));
+        Iterator<Step> script = List.of(steps).iterator();
+        EngineContext context = StubContext.of(ME, time, mailbox, watchdog, _ -> script.next());
+        TaskSlot tasks = new TaskSlot(context.postgres(), context.threads(), time, mailbox);
+        Requests requests = new Requests();
+        FailsafeVoteState votes = new FailsafeVoteState(ME, time);
+        Observer observer =
+                new Observer(context, MemberSettings.of(ME, "", ""), tasks, requests, votes);
+        Journal journal = new Journal(JournalSink.NONE);
+        StatusPublisher status = new StatusPublisher(context, observer, tasks, journal, "test");
+        DecisionLog log = new DecisionLog(new Recorder(""), new Recorder("critical "));
+        // A cycle that is not routine runs the policy exactly once per decision.
+        mailbox.post(Mailbox.WakeReason.REQUEST);
+        var _ =
+                new HaLoop(context, observer, tasks, requests, votes, journal, status, log)
+                        .runCycle();
+    }
+
+    private static final class Device implements Watchdog {
+        private final boolean available;
+        private boolean armed;
+
+        Device(boolean available) {
+            this.available = available;
+        }
+
+        @Override
+        public boolean activate(Duration ttl, Duration loopWait) {
+            armed = available;
+            return available;
+        }
+
+        @Override
+        public void keepAlive(long edgeNanos) {}
+
+        @Override
+        public void disable() {
+            armed = false;
+        }
+
+        @Override
+        public boolean isHealthy() {
+            return available;
+        }
+
+        @Override
+        public boolean isFencing() {
+            return armed;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private final class Recorder implements System.Logger {
+        private final String name;
+
+        Recorder(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String getName() {
+            return name;
+        }
+
+        @Override
+        public boolean isLoggable(Level level) {
+            return true;
+        }
+
+        @Override
+        public void log(
+                Level level,
+                @Nullable ResourceBundle bundle,
+                String message,
+                @Nullable Throwable thrown) {
+            lines.add(name + level + " " + message);
+        }
+
+        @Override
+        public void log(
+                Level level,
+                @Nullable ResourceBundle bundle,
+                String format,
+                Object @Nullable ... parameters) {
+            lines.add(
+                    name
+                            + level
+                            + " "
+                            + (parameters == null
+                                    ? format
+                                    : MessageFormat.format(format, parameters)));
+        }
+    }
+}
