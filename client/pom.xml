@@ -12,7 +12,7 @@
   <artifactId>tamada-client</artifactId>
 
   <name>Tamada client</name>
-  <description>Operator actions as typed calls, and a DataSource that follows the primary</description>
+  <description>A typed API for cluster administration, and a DataSource that follows the primary</description>
 
   <properties>
     <module.name>io.tamada.client</module.name>
@@ -43,7 +43,7 @@
     </dependency>
   </dependencies>
 
-  <!-- The tests run on the class path: they bring service providers and an HTTP server of their own. -->
+  <!-- The tests run on the class path: they have their own service providers and HTTP server. -->
   <build>
     <plugins>
       <plugin>

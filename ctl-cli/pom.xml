@@ -11,8 +11,8 @@
 
   <artifactId>tamada-ctl-cli</artifactId>
 
-  <name>Tamada control</name>
-  <description>`tamadactl`: the operator's command</description>
+  <name>Tamada control CLI</name>
+  <description>tamadactl, the command-line tool for managing clusters</description>
 
   <properties>
     <module.name>io.tamada.ctl</module.name>
@@ -62,13 +62,13 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- For `query`, which finds it as a JDBC driver. -->
+    <!-- The JDBC driver for `query` and `chaos`. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Libraries that log by SLF4J write into java.util.logging. -->
+    <!-- Routes the SLF4J output of libraries to java.util.logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

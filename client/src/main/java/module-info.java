@@ -1,5 +1,5 @@
-/// Operator actions as typed calls, and a `DataSource` that follows the primary.
-// The command-line tool is built later, so the compiler doesn't know it yet.
+/// A typed API for cluster administration, and a `DataSource` that follows the primary.
+// The ctl module is built later, so the compiler cannot resolve the qualified exports.
 @SuppressWarnings("module")
 module io.tamada.client {
     requires transitive io.tamada.ha;
@@ -12,5 +12,13 @@ module io.tamada.client {
     exports io.tamada.client;
     exports io.tamada.client.jdbc;
     exports io.tamada.client.internal to
+            io.tamada.ctl;
+    exports io.tamada.client.internal.chaos to
+            io.tamada.ctl;
+    exports io.tamada.client.internal.config to
+            io.tamada.ctl;
+    exports io.tamada.client.internal.journal to
+            io.tamada.ctl;
+    exports io.tamada.client.internal.sql to
             io.tamada.ctl;
 }

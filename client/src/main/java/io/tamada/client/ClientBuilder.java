@@ -26,33 +26,34 @@ public final class ClientBuilder {
         this.reader = reader;
     }
 
-    /// The cluster's name. Default: `scope` of the configuration.
+    /// Sets the cluster name. Default: `scope` in the configuration.
     public ClientBuilder scope(String name) {
         scope = name;
         return this;
     }
 
-    /// The Citus group. Default: that of the configuration.
+    /// Sets the Citus group. Default: the group in the configuration.
     public ClientBuilder group(int number) {
         group = number;
         return this;
     }
 
-    /// The DCS backends to choose from. Default: those on the class path.
+    /// Sets the available DCS backends. Default: those on the class path.
     public ClientBuilder providers(DcsProviders backends) {
         providers = backends;
         return this;
     }
 
-    /// Follows long operations. Default: nobody does.
+    /// Sets the listener for the progress of long operations. Default: none.
     public ClientBuilder progress(ProgressListener listener) {
         progress = listener;
         return this;
     }
 
-    /// Reads the configuration. The DCS is contacted with the first call.
+    /// Reads the configuration and creates the client. The DCS is not contacted until the first
+    /// call.
     ///
-    /// @throws ClientException when the configuration is unusable
+    /// @throws ClientException if the configuration is invalid
     public ClusterClient open() {
         DcsProviders backends =
                 providers != null
@@ -65,7 +66,7 @@ public final class ClientBuilder {
         ClientSettings settings = new ClientSettings(given.document(), null);
         String name = scope != null ? scope : settings.scope();
         if (name == null) {
-            throw new ClientException("No cluster is named: set 'scope' in the configuration");
+            throw new ClientException("No cluster name given; set 'scope' in the configuration");
         }
         String _ = settings.storeSection(backends.sections());
         TimeSource time = new SystemTime();

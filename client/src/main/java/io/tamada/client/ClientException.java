@@ -1,12 +1,12 @@
 package io.tamada.client;
 
-/// A call could not be made: the configuration is unusable, or the DCS is unreachable. The message
-/// says what to do.
+/// Thrown when a call cannot be made, because the configuration is invalid or the DCS is
+/// unreachable. The message says what to do.
 public class ClientException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /// @param message one line for an operator
+    /// @param message a one-line description for the operator
     public ClientException(String message) {
         super(message);
     }
@@ -16,7 +16,7 @@ public class ClientException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
-        /// Without details.
+        /// Creates the exception.
         public Interrupted() {
             super("interrupted");
         }

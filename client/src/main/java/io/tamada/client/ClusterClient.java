@@ -1,7 +1,7 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.ClusterAccess;
-import io.tamada.client.internal.ConfigEdit;
+import io.tamada.client.internal.ClusterRoleChange;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.LeaderChange;
@@ -9,6 +9,7 @@ import io.tamada.client.internal.MemberOperations;
 import io.tamada.client.internal.PauseSwitch;
 import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.RollingRestart;
+import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The operator actions of `tamadactl` as typed calls, for clusters of Tamada or Patroni members.
+/// Provides the operations of `tamadactl` as typed calls, for Tamada and Patroni clusters.
 ///
 /// ```java
 /// try (ClusterClient cluster = ClusterClient.fromConfig(Path.of("node.yml")).open()) {
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Calls block, and may come from several threads. An invalid request gives [Outcome#REFUSED] with
-/// the reason. Every call throws [ClientException] when the DCS can't be read.
+/// Calls are blocking and thread-safe. An invalid request returns [Outcome#REFUSED] with the
+/// reason. Every call throws [ClientException] if the DCS cannot be read.
 public final class ClusterClient implements AutoCloseable {
 
     private final ClusterAccess access;
@@ -47,35 +48,37 @@ public final class ClusterClient implements AutoCloseable {
         this.api = api;
     }
 
-    /// From a member's YAML file, or one with only `scope`, the DCS section and `ctl`.
+    /// Returns a builder for a YAML file: a member's configuration, or a file with only `scope`,
+    /// the DCS section and `ctl`.
     public static ClientBuilder fromConfig(Path file) {
         return new ClientBuilder(providers -> new ConfigurationReader(file, Map.of(), providers));
     }
 
-    /// From nested maps with the same keys as the file.
+    /// Returns a builder for nested maps with the same keys as the YAML file.
     public static ClientBuilder fromConfig(Map<String, ?> settings) {
         return new ClientBuilder(
                 providers -> ConfigurationReader.of(() -> settings, Map.of(), providers));
     }
 
-    /// The members, and whether the cluster is paused.
+    /// Returns the members and whether the cluster is paused.
     public ClusterState state() {
-        return ClusterState.of(access.dcs().look());
+        return ClusterState.of(access.dcs().read());
     }
 
-    /// The members, sorted by name.
+    /// Returns the members, sorted by name.
     public List<ClusterMember> members() {
         return state().members();
     }
 
-    /// The timeline switches, oldest first.
+    /// Returns the timeline switches, oldest first.
     public List<TimelineHistory.Switch> history() {
-        TimelineHistory history = access.dcs().look().view().history();
+        TimelineHistory history = access.dcs().read().view().history();
         return history == null ? List.of() : history.switches();
     }
 
-    /// Calls the listener with the current state and after each change other than WAL positions, on
-    /// a thread of its own, until the subscription or this client is closed.
+    /// Calls the listener with the current state, and again after each change other than of WAL
+    /// positions. The listener runs on a dedicated thread until the subscription or this client is
+    /// closed.
     public Subscription watch(Consumer<ClusterState> listener) {
         Subscription watch = new ClusterWatch(access.dcs(), listener);
         watches.add(watch);
@@ -85,12 +88,12 @@ public final class ClusterClient implements AutoCloseable {
         };
     }
 
-    /// Moves the leader role without losing a commit, and waits for it unless it is scheduled.
+    /// Performs a switchover, which loses no commits. Waits for the result unless it is scheduled.
     public OperationResult switchover(SwitchoverRequest request) {
         return checked(() -> leaderChange().switchover(request));
     }
 
-    /// A dry run of [#switchover]. It changes nothing.
+    /// Checks the preconditions of [#switchover] without changing anything.
     public SwitchoverCheck checkSwitchover(SwitchoverRequest request) {
         try {
             return leaderChange().check(request);
@@ -112,19 +115,19 @@ public final class ClusterClient implements AutoCloseable {
         return checked(() -> leaderChange().failover(candidate));
     }
 
-    /// Switches automatic failover off, and waits until the members have noticed.
+    /// Disables automatic failover, and waits until the members have applied the change.
     public OperationResult pause() {
-        return checked(() -> new PauseSwitch(access, true).turn(true));
+        return checked(() -> new PauseSwitch(access, true).apply(true));
     }
 
-    /// Switches automatic failover on again, and waits until the members have noticed.
+    /// Enables automatic failover again, and waits until the members have applied the change.
     public OperationResult resume() {
-        return checked(() -> new PauseSwitch(access, false).turn(true));
+        return checked(() -> new PauseSwitch(access, false).apply(true));
     }
 
-    /// The dynamic configuration.
+    /// Returns the dynamic configuration.
     public ConfigDocument config() {
-        Versioned<ConfigDocument> stored = access.dcs().look().view().config();
+        Versioned<ConfigDocument> stored = access.dcs().read().view().config();
         return stored == null ? ConfigDocument.EMPTY : stored.value();
     }
 
@@ -133,19 +136,19 @@ public final class ClusterClient implements AutoCloseable {
         return editConfig(config -> config.patched(ConfigDocument.of(patch)));
     }
 
-    /// Replaces the dynamic configuration with the function's result. It is refused if it has a new
-    /// invalid value, or somebody else changed it meanwhile.
+    /// Replaces the dynamic configuration with the result of the function. The change is refused if
+    /// it adds an invalid value or the configuration was modified concurrently.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
         return checked(() -> new ConfigEdit(access.dcs()).apply(change));
     }
 
-    /// Makes a member read its configuration file again.
+    /// Reloads the configuration file of a member.
     public OperationResult reload(String member) {
         return checked(() ->
                 operations()
                         .reload(
                                 access.member(member),
-                                access.dcs().look().settings().timings().loopWait()));
+                                access.dcs().read().settings().timings().loopWait()));
     }
 
     /// Restarts a member's PostgreSQL, and waits for it unless it is scheduled.
@@ -159,15 +162,15 @@ public final class ClusterClient implements AutoCloseable {
         return checked(() -> operations().cancelRestart(access.member(member)));
     }
 
-    /// Restarts the members one by one, with at most one switchover. It stops at the first member
-    /// that does not come back; calling it again continues.
+    /// Restarts the members one at a time, with at most one switchover. Stops at the first member
+    /// that fails to recover; a new call continues with the remaining members.
     public OperationResult rollingRestart(RollingRestartOptions options) {
         return checked(() -> new RollingRestart(access, options).run());
     }
 
-    /// The steps that [#rollingRestart] would take now.
+    /// Returns the steps that [#rollingRestart] would take now.
     ///
-    /// @throws ClientException when it would be refused, with the reason
+    /// @throws ClientException with the reason if the rolling restart would be refused
     public List<RestartStep> planRollingRestart(RollingRestartOptions options) {
         return new RollingRestart(access, options).plan();
     }
@@ -184,8 +187,25 @@ public final class ClusterClient implements AutoCloseable {
         });
     }
 
+    /// Converts the cluster to a standby cluster that replicates from `source`, and waits up to 15
+    /// minutes for the standby leader.
+    ///
+    /// If the shutdown checkpoint of the old primary was not archived, the outcome is
+    /// [Outcome#REFUSED] although the cluster was demoted. Do not promote another cluster from the
+    /// archive in that case.
+    public OperationResult demoteCluster(StandbySource source) {
+        return checked(
+                () -> new ClusterRoleChange(access, ClusterRoleChange.section(source)).run());
+    }
+
+    /// Promotes a standby cluster, and waits up to 15 minutes for its primary. Demote or stop the
+    /// source cluster first; otherwise both accept writes (split-brain).
+    public OperationResult promoteCluster() {
+        return checked(() -> new ClusterRoleChange(access, null).run());
+    }
+
     private LeaderChange leaderChange() {
-        return new LeaderChange(access, access.dcs().look());
+        return new LeaderChange(access, access.dcs().read());
     }
 
     private MemberOperations operations() {
@@ -200,7 +220,7 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /// Ends all watches and connections.
+    /// Closes all watches and connections.
     @Override
     public void close() {
         watches.forEach(Subscription::close);

@@ -7,14 +7,14 @@ import io.tamada.ha.model.MemberStatus;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A member as it has published itself in the DCS.
+/// A member as published in the DCS.
 ///
-/// @param name its name
-/// @param role its role
-/// @param state as `tamadactl list` shows it, such as `running` or `streaming`
-/// @param address its PostgreSQL as `host:port`; null when it has published none
-/// @param lagBytes how far it is behind the leader's last published position; null when unknown
-/// @param details everything that it has published: timeline, tags, pending restart, alarm
+/// @param name the member name
+/// @param role the role in the cluster
+/// @param state the state as shown by `tamadactl list`, such as `running` or `streaming`
+/// @param address the PostgreSQL address as `host:port`; null if not published
+/// @param lagBytes the lag behind the leader's last published position; null if unknown
+/// @param details all published data, including the timeline, tags, pending restart and alarm
 public record ClusterMember(
         String name,
         Role role,
@@ -25,13 +25,13 @@ public record ClusterMember(
 
     /// The roles of `GET /cluster`.
     public enum Role {
-        /// It holds the leader lock, and is or becomes the primary.
+        /// Holds the leader key, and is the primary or is being promoted.
         LEADER,
-        /// It leads a standby cluster.
+        /// The leader of a standby cluster.
         STANDBY_LEADER,
-        /// Commits wait for it.
+        /// A synchronous standby.
         SYNC_STANDBY,
-        /// Commits wait for a quorum that it belongs to.
+        /// A standby that takes part in quorum commit.
         QUORUM_STANDBY,
         /// An asynchronous standby.
         REPLICA

@@ -4,10 +4,10 @@ import io.tamada.client.internal.GroupView;
 import java.util.List;
 import java.util.Optional;
 
-/// A cluster at one moment.
+/// A snapshot of the cluster state.
 ///
-/// @param members sorted by name
-/// @param paused automatic failover is switched off
+/// @param members the members, sorted by name
+/// @param paused whether automatic failover is disabled
 public record ClusterState(List<ClusterMember> members, boolean paused) {
 
     /// Copies the list.
@@ -21,7 +21,7 @@ public record ClusterState(List<ClusterMember> members, boolean paused) {
                 view.settings().paused());
     }
 
-    /// The leader or standby leader.
+    /// Returns the leader or standby leader, if there is one.
     public Optional<ClusterMember> leader() {
         return members.stream()
                 .filter(member ->

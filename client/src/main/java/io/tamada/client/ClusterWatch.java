@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/// Reads the DCS when it reports a change, and regularly in case a report is lost.
+/// Reads the DCS on each change notification, and periodically in case a notification is lost.
 final class ClusterWatch implements Subscription {
 
     private static final System.Logger LOG = System.getLogger(ClusterWatch.class.getName());
@@ -34,14 +34,17 @@ final class ClusterWatch implements Subscription {
         while (!closed && Pauses.inRealTime(POLL_INTERVAL, changed)) {
             changed.drainPermits();
             try {
-                ClusterState state = ClusterState.of(dcs.look());
+                ClusterState state = ClusterState.of(dcs.read());
                 List<Object> now = withoutPositions(state);
                 if (!now.equals(reported)) {
                     reported = now;
                     listener.accept(state);
                 }
             } catch (ClientException e) {
-                LOG.log(System.Logger.Level.DEBUG, "The watch goes on: {0}", e.getMessage());
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "Could not read the DCS; retrying: {0}",
+                        e.getMessage());
             } catch (RuntimeException e) {
                 LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
             }

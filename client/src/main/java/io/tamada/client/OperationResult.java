@@ -1,12 +1,12 @@
 package io.tamada.client;
 
-/// The result of an operator action.
+/// The result of a cluster operation.
 ///
-/// @param outcome how it ended
-/// @param message what happened, or the reason for a refusal
+/// @param outcome how the operation ended
+/// @param message a description of the result, or the reason for a refusal
 public record OperationResult(Outcome outcome, String message) {
 
-    /// Whether it was carried out or accepted.
+    /// Returns whether the operation was completed or accepted.
     public boolean isSuccess() {
         return outcome.isSuccess();
     }

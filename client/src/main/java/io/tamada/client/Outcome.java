@@ -2,21 +2,22 @@ package io.tamada.client;
 
 /// How a request ended.
 public enum Outcome {
-    /// It was carried out.
+    /// The request was completed.
     DONE,
-    /// It is scheduled or has begun, and is not finished.
+    /// The request is scheduled or in progress.
     ACCEPTED,
-    /// It was invalid, was refused or has failed.
+    /// The request was invalid, was rejected or failed.
     REFUSED,
-    /// There was no answer in time: it may have been carried out. Check before repeating it.
+    /// No response arrived in time, so the request may have been executed. Check the cluster before
+    /// repeating it.
     UNKNOWN;
 
-    /// Whether it is [#DONE] or [#ACCEPTED].
+    /// Returns whether this is [#DONE] or [#ACCEPTED].
     public boolean isSuccess() {
         return this == DONE || this == ACCEPTED;
     }
 
-    /// The outcome of two requests together.
+    /// Returns the worse of two outcomes.
     public Outcome worse(Outcome other) {
         return compareTo(other) >= 0 ? this : other;
     }

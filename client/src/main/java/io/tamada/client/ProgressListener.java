@@ -1,24 +1,25 @@
 package io.tamada.client;
 
-/// Follows a long operation. It is called on the thread that runs the operation.
+/// Receives the progress of a long operation, on the thread that runs the operation.
 @FunctionalInterface
 public interface ProgressListener {
 
-    /// Ignores everything.
+    /// Ignores all progress.
     ProgressListener NONE = _ -> {};
 
-    /// A step has begun or ended.
+    /// Called when a step starts or ends.
     void step(String text);
 
-    /// Something went wrong, and the operation goes on.
+    /// Called on a problem that does not stop the operation.
     default void warning(String text) {
         step(text);
     }
 
-    /// What is being waited for, about once a second; empty when the wait is over.
+    /// Called about once a second with a description of the current wait, and with an empty text
+    /// when the wait ends.
     default void waiting(String text) {}
 
-    /// Whether [#waiting] is shown to somebody. If so, members are asked for their progress.
+    /// Returns whether [#waiting] is displayed. If so, members are polled for their progress.
     default boolean showsWaiting() {
         return false;
     }

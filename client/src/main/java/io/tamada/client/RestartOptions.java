@@ -5,26 +5,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The conditions and the time of a restart.
 ///
-/// @param pendingOnly only if a changed parameter needs it
-/// @param olderThan only if PostgreSQL is older than this version, such as `17.2`; null for any
-/// @param at when it is to happen; null for now
+/// @param pendingOnly restart only if the member has a pending restart
+/// @param olderThan restart only if PostgreSQL is older than this version, such as `17.2`; null for
+///   any version
+/// @param at the scheduled time; null to restart immediately
 public record RestartOptions(
         boolean pendingOnly, @Nullable String olderThan, @Nullable OffsetDateTime at) {
 
-    /// Now, without conditions.
+    /// An immediate, unconditional restart.
     public static final RestartOptions NOW = new RestartOptions(false, null, null);
 
-    /// Only if a changed parameter needs it.
+    /// Returns a copy that restarts only if the member has a pending restart.
     public RestartOptions ifPending() {
         return new RestartOptions(true, olderThan, at);
     }
 
-    /// Only if PostgreSQL is older than this version.
+    /// Returns a copy that restarts only if PostgreSQL is older than this version.
     public RestartOptions ifOlderThan(String version) {
         return new RestartOptions(pendingOnly, version, at);
     }
 
-    /// The same at a later time.
+    /// Returns a copy that is scheduled for the given time.
     public RestartOptions scheduledAt(OffsetDateTime time) {
         return new RestartOptions(pendingOnly, olderThan, time);
     }

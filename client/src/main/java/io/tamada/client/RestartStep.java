@@ -2,18 +2,18 @@ package io.tamada.client;
 
 /// One step of a rolling restart.
 ///
-/// @param action what is done
-/// @param member to which member
+/// @param action the action to perform
+/// @param member the member name
 public record RestartStep(Action action, String member) {
 
-    /// What is done to a member.
+    /// The action of a step.
     public enum Action {
         /// A standby is restarted.
         RESTART_STANDBY,
-        /// The leader hands over, and starts again as a standby.
+        /// The leader switches over and restarts as a standby.
         SWITCHOVER,
-        /// The leader is restarted in place: a parameter is lowered that it must lower first, or no
-        /// member can take over.
+        /// The leader is restarted in place, because a parameter must be lowered on it first or
+        /// there is no switchover candidate.
         RESTART_LEADER
     }
 

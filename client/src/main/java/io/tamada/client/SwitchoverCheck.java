@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a switchover would do now.
+/// The result of a switchover dry run.
 ///
-/// @param verdicts each condition that the leader checks
-/// @param successor the member that would lead; null when none could
+/// @param verdicts the result of each precondition that the leader checks
+/// @param successor the member that would be promoted; null if there is no eligible candidate
 /// @param gap an estimate of how long writes would be unavailable
 public record SwitchoverCheck(List<Verdict> verdicts, @Nullable String successor, Duration gap) {
 
@@ -16,7 +16,7 @@ public record SwitchoverCheck(List<Verdict> verdicts, @Nullable String successor
         verdicts = List.copyOf(verdicts);
     }
 
-    /// Whether it would be carried out.
+    /// Returns whether the switchover would be performed.
     public boolean isPossible() {
         return successor != null && verdicts.stream().noneMatch(Verdict::isProblem);
     }

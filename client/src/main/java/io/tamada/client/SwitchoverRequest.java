@@ -4,31 +4,32 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
-/// A planned change of the leader, which loses no commit.
+/// A request for a switchover: a planned leader change that loses no commits.
 ///
-/// @param candidate the next leader; null for the best one
-/// @param at when it is to happen; null for now
-/// @param maxGap how long writes may be unavailable before it is given up; null for `retry_timeout`
-///   after the shutdown
+/// @param candidate the member to promote; null for the best candidate
+/// @param at the scheduled time; null to switch over immediately
+/// @param maxGap the maximum write downtime before the switchover is cancelled; null for the time
+///   of the shutdown plus `retry_timeout`
 public record SwitchoverRequest(
         @Nullable String candidate, @Nullable OffsetDateTime at, @Nullable Duration maxGap) {
 
-    /// To the best candidate, now.
+    /// Returns a request for an immediate switchover to the best candidate.
     public static SwitchoverRequest toBest() {
         return new SwitchoverRequest(null, null, null);
     }
 
-    /// To this member, now.
+    /// Returns a request for an immediate switchover to the given member.
     public static SwitchoverRequest to(String member) {
         return new SwitchoverRequest(member, null, null);
     }
 
-    /// The same at a later time.
+    /// Returns a copy that is scheduled for the given time.
     public SwitchoverRequest scheduledAt(OffsetDateTime time) {
         return new SwitchoverRequest(candidate, time, maxGap);
     }
 
-    /// The same with a limit of at least one second. The leader must run Tamada.
+    /// Returns a copy with a maximum write downtime, which must be at least one second. Requires a
+    /// Tamada leader.
     public SwitchoverRequest withMaxGap(Duration limit) {
         return new SwitchoverRequest(candidate, at, limit);
     }

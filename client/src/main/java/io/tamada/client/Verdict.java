@@ -2,17 +2,17 @@ package io.tamada.client;
 
 /// The result of one check of `doctor` or a dry run.
 ///
-/// @param about which thing: a member's name, `store`, `cluster`
-/// @param says a sentence with the values that were found
-/// @param advice what to do; empty where nothing is to be done
+/// @param about the subject of the check, such as a member name, `store` or `cluster`
+/// @param says the finding, with the measured values
+/// @param advice the suggested action; empty if there is none
 public record Verdict(Level level, String about, String says, String advice) {
 
-    /// The worst last.
+    /// The severity, in ascending order.
     public enum Level {
         OK,
-        /// It works, and is less safe or useful than it could be.
+        /// The cluster works, but with reduced safety or function.
         WARNING,
-        /// It doesn't work, or won't when it is needed.
+        /// Something does not work, or will fail when it is needed.
         PROBLEM;
     }
 

@@ -1,4 +1,4 @@
-/// Operator actions as typed calls: start with [ClusterClient].
+/// A typed API for cluster administration. Start with [ClusterClient].
 @NullMarked
 package io.tamada.client;
 

@@ -12,21 +12,23 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where the configuration comes from: a named file or folder, else the operator's own file, else
-/// the environment; variables overlay a file.
+/// Locates the configuration: the given file or directory, otherwise the user's default file,
+/// otherwise only the environment. Environment variables override the file.
 ///
-/// @param environment the process's variables
-/// @param home the operator's home folder
-/// @param providers the stores, whose sections may be given by variables
+/// @param environment the environment variables
+/// @param home the user's home directory
+/// @param providers the DCS backends, whose sections can be set by environment variables
 public record ConfigSource(Map<String, String> environment, Path home, DcsProviders providers) {
 
     /// @param option the value of `--config-file`; null when it was not given
-    /// @throws CtlError for a file that can't be read or understood
+    /// @throws CtlError if the file is unreadable or invalid
     ConfigDocument read(@Nullable String option) {
         String named =
-                option != null ? option : World.variable(environment, "PATRONICTL_CONFIG_FILE");
+                option != null
+                        ? option
+                        : HostEnvironment.variable(environment, "PATRONICTL_CONFIG_FILE");
         Path file = named != null ? Path.of(named) : ownFile();
-        // An empty path would mean the folder that one happens to be in.
+        // An empty path would resolve to the working directory.
         if (named != null && (named.isEmpty() || !Files.isReadable(Path.of(named)))) {
             throw new CtlError(
                     "Provided config file %s not existing or no read rights. Check the -c/--config-file parameter"
@@ -39,8 +41,8 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
         return given.document();
     }
 
-    /// The operator's own file: ours, else the one that Patroni's tool reads; null when there is
-    /// neither.
+    /// The user's default file: that of `tamadactl`, otherwise that of `patronictl`; null if
+    /// neither exists.
     private @Nullable Path ownFile() {
         String xdg = environment.getOrDefault("XDG_CONFIG_HOME", "");
         Path config = xdg.isEmpty() ? home.resolve(".config") : Path.of(xdg);
@@ -62,10 +64,11 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
         try {
             return Files.readString(file);
         } catch (MalformedInputException e) {
-            throw new CtlError("%s: not a text in UTF-8".formatted(file));
+            throw new CtlError("%s: not valid UTF-8".formatted(file));
         } catch (IOException e) {
             throw new CtlError(
-                    "%s: can't be read; does it exist, and may you read it?".formatted(file));
+                    "%s: cannot read the file; check that it exists and is readable"
+                            .formatted(file));
         }
     }
 }

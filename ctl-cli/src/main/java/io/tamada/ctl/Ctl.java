@@ -9,8 +9,8 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.ctl.output.MemberTable;
-import io.tamada.ctl.output.Moments;
 import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleProgress;
 import io.tamada.ctl.terminal.Dialogue;
@@ -21,27 +21,27 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a command works with: the machine, the options before its name, and what follows from both,
-/// made when first asked for.
+/// The context of a command: the host environment, the global options, and the settings and
+/// connections that are created from them on first use.
 public final class Ctl implements AutoCloseable {
 
-    /// Where files that Patroni's tool wrote long ago have the store.
+    /// The key of the DCS URL in old `patronictl` configuration files.
     private static final String OLD_STORE_URL = "dcs_api";
 
-    private final World world;
+    private final HostEnvironment host;
     private final GlobalOptions options;
     private final List<ClusterDcs> opened = new ArrayList<>();
     private @Nullable ClientSettings settings;
     private @Nullable DcsProviders providers;
     private @Nullable HttpMemberApi api;
 
-    Ctl(World world, GlobalOptions options) {
-        this.world = world;
+    Ctl(HostEnvironment host, GlobalOptions options) {
+        this.host = host;
         this.options = options;
     }
 
-    public World world() {
-        return world;
+    public HostEnvironment host() {
+        return host;
     }
 
     public GlobalOptions options() {
@@ -49,21 +49,21 @@ public final class Ctl implements AutoCloseable {
     }
 
     public Console console() {
-        return world.console();
+        return host.console();
     }
 
     public Dialogue dialogue() {
-        return new Dialogue(world.console());
+        return new Dialogue(host.console());
     }
 
     public ClientSettings settings() {
         if (settings == null) {
             ConfigDocument document =
-                    new ConfigSource(world.environment(), world.home(), providers())
+                    new ConfigSource(host.environment(), host.home(), providers())
                             .read(options.configFile);
             String url = options.dcsUrl;
             if (url == null) {
-                url = World.variable(world.environment(), "DCS_URL");
+                url = HostEnvironment.variable(host.environment(), "DCS_URL");
             }
             if (url == null && document.at(OLD_STORE_URL) instanceof String old) {
                 url = old;
@@ -76,7 +76,7 @@ public final class Ctl implements AutoCloseable {
         return settings;
     }
 
-    /// The configuration with the store of this URL in place of all others.
+    /// Returns the configuration with the DCS of this URL in place of any other.
     public ConfigDocument withStore(ConfigDocument document, String url) {
         return store(url).applyTo(document, providers().sections());
     }
@@ -87,7 +87,7 @@ public final class Ctl implements AutoCloseable {
 
     private DcsProviders providers() {
         if (providers == null) {
-            providers = DcsProviders.visibleTo(world.stores());
+            providers = DcsProviders.visibleTo(host.stores());
         }
         return providers;
     }
@@ -98,63 +98,64 @@ public final class Ctl implements AutoCloseable {
                     new HttpMemberApi(
                             settings().restAccess(options.insecure),
                             new ConsoleProgress(console(), () -> ""),
-                            world.time());
+                            host.time());
         }
         return api;
     }
 
-    /// The cluster of this name, or the configured one.
+    /// Returns the given cluster name, or the configured one.
     ///
     /// @param name null to take the configuration's `scope`
-    /// @throws CtlError when neither names one
+    /// @throws CtlError if neither is set
     String clusterName(@Nullable String name) {
         String found = name == null ? settings().scope() : name;
         if (found == null) {
             throw new CtlError(
-                    "No cluster is named: give its name, or set 'scope' in the configuration");
+                    "No cluster name given; pass it as an argument, or set 'scope' in the configuration");
         }
         return found;
     }
 
-    /// Opens a cluster; it is closed with this.
+    /// Opens a cluster, which is closed with this context.
     public ClusterDcs open(@Nullable String name, @Nullable Integer group) {
         ClusterDcs cluster =
-                new ClusterDcs(clusterName(name), group, settings(), providers(), world.time());
+                new ClusterDcs(clusterName(name), group, settings(), providers(), host.time());
         opened.add(cluster);
         return cluster;
     }
 
-    /// For operations on this cluster.
+    /// Creates the context for operations on this cluster.
     public ClusterAccess access(ClusterDcs cluster) {
         return access(cluster, () -> "");
     }
 
-    /// The same, with the time before each line of progress.
+    /// Like [#access(ClusterDcs)], with a timestamp before each progress line.
     public ClusterAccess timedAccess(ClusterDcs cluster) {
         return access(cluster, () -> now() + " ");
     }
 
-    private ClusterAccess access(ClusterDcs cluster, Supplier<String> prefix) {
+    /// Like [#access(ClusterDcs)], with a prefix before each progress line.
+    public ClusterAccess access(ClusterDcs cluster, Supplier<String> prefix) {
         return new ClusterAccess(
-                cluster,
-                api(),
-                world.time(),
-                world.pauses(),
-                new ConsoleProgress(console(), prefix));
+                cluster, api(), host.time(), host.pauses(), new ConsoleProgress(console(), prefix));
+    }
+
+    public String nowInSeconds() {
+        return TimeText.seconds(host.time().wall(), host.zone());
     }
 
     public String now() {
-        return Moments.precise(world.time().wall(), world.zone());
+        return TimeText.precise(host.time().wall(), host.zone());
     }
 
-    /// Opens the named Citus group, else the configured one.
+    /// Opens the given Citus group, or the configured one.
     public ClusterDcs openGroup(@Nullable String name, @Nullable Integer group) {
         return open(name, group == null ? settings().citusGroup() : group);
     }
 
-    /// Shows the members of a cluster, as most dialogues begin with.
+    /// Prints the member table, as most interactive commands do first.
     public void showMembers(ClusterDcs cluster, List<GroupView> groups) {
-        MemberTable table = MemberTable.of(cluster, groups, world.zone());
+        MemberTable table = MemberTable.of(cluster, groups, host.zone());
         console()
                 .print(
                         OutputFormat.PRETTY.render(

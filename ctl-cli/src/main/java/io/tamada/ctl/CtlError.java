@@ -2,8 +2,7 @@ package io.tamada.ctl;
 
 import io.tamada.client.ClientException;
 
-/// Ends a command: one line for the operator, which says what is wrong and what to try, and exit
-/// code 1.
+/// Ends a command with exit code 1 and a one-line message that says what failed and what to do.
 public final class CtlError extends ClientException {
     private static final long serialVersionUID = 1L;
 
@@ -11,13 +10,13 @@ public final class CtlError extends ClientException {
         super(message);
     }
 
-    /// The input ended where an answer was asked for.
+    /// The input ended at a prompt.
     public static final class Aborted extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /// Nobody reads the output any more, as after `| head`.
-    public static final class Unread extends RuntimeException {
+    /// Standard output was closed, for example by `| head`.
+    public static final class OutputClosed extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 }

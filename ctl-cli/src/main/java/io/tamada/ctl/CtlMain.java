@@ -19,12 +19,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `tamadactl`: parses the command line, runs one command, and turns whatever comes of it into an
-/// exit code.
+/// The entry point of `tamadactl`: parses the command line, runs one command and maps its result to
+/// an exit code.
 @Command(
         name = "tamadactl",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Shows and steers clusters that Tamada or Patroni members keep.",
+        description = "Monitors and manages Tamada and Patroni clusters.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl -c /etc/tamada/pg0.yaml list",
@@ -39,8 +39,8 @@ public final class CtlMain implements Runnable {
 
     CtlMain() {}
 
-    /// Runs one command and exits with its code: 0, 1 for an error, 2 for wrong usage, and with
-    /// `--strict-exit` 3 and 4.
+    /// Runs one command and exits with 0 on success, 1 on an error, or 2 on invalid usage.
+    /// `--strict-exit` adds the codes 3 and 4.
     public static void main(String[] args) {
         Console console = new TerminalConsole(System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
@@ -49,14 +49,14 @@ public final class CtlMain implements Runnable {
                         new Thread(
                                 () -> {
                                     if (!finished.get()) {
-                                        console.complain("\nAborted!");
+                                        console.printError("\nAborted!");
                                         Runtime.getRuntime().halt(1);
                                     }
                                 },
-                                "left with ctrl-c"));
+                                "ctrl-c handler"));
         ToolLog.start(System.getenv());
-        World world =
-                new World(
+        HostEnvironment host =
+                new HostEnvironment(
                         console,
                         System.getenv(),
                         home(System.getenv()),
@@ -64,14 +64,14 @@ public final class CtlMain implements Runnable {
                         ZoneId.systemDefault(),
                         Pauses::inRealTime,
                         CtlMain.class.getClassLoader());
-        int code = run(world, args);
+        int code = run(host, args);
         System.out.flush();
         finished.set(true);
         System.exit(code);
     }
 
-    /// As shells see it; the JVM's own is that of the list of users, where a container's user
-    /// needn't be.
+    /// Prefers `$HOME`: the JVM reads the user database, which may not contain the user of a
+    /// container.
     private static Path home(Map<String, String> environment) {
         return Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "/")));
     }
@@ -79,17 +79,17 @@ public final class CtlMain implements Runnable {
     /// Runs one command.
     ///
     /// @return the exit code
-    static int run(World world, String... args) {
+    static int run(HostEnvironment host, String... args) {
         CtlMain root = new CtlMain();
-        try (Ctl ctl = new Ctl(world, root.options)) {
+        try (Ctl ctl = new Ctl(host, root.options)) {
             CommandLine line = commandLine(root, ctl, args);
-            line.setOut(new PrintWriter(new ConsoleWriter(t -> help(world.console(), t)), true));
+            line.setOut(new PrintWriter(new ConsoleWriter(t -> help(host.console(), t)), true));
             line.setErr(
                     new PrintWriter(
-                            new ConsoleWriter(t -> world.console().complain(t.stripTrailing())),
+                            new ConsoleWriter(t -> host.console().printError(t.stripTrailing())),
                             true));
-            line.setParameterExceptionHandler((e, _) -> wrongUsage(world.console(), e));
-            line.setExecutionExceptionHandler((e, _, _) -> failed(world.console(), e));
+            line.setParameterExceptionHandler((e, _) -> wrongUsage(host.console(), e));
+            line.setExecutionExceptionHandler((e, _, _) -> failed(host.console(), e));
             return line.execute(args);
         }
     }
@@ -97,12 +97,12 @@ public final class CtlMain implements Runnable {
     private static void help(Console console, String text) {
         try {
             console.print(text);
-        } catch (CtlError.Unread e) {
-            // It comes to its end by itself.
+        } catch (CtlError.OutputClosed e) {
+            // The help output ends anyway.
         }
     }
 
-    /// The tool's description, with the commands that the arguments can mean.
+    /// Builds the command line with the subcommands that the arguments can refer to.
     static CommandLine commandLine(CtlMain root, Ctl ctl, String... args) {
         CommandLine line = new CommandLine(root);
         Commands.addTo(line, ctl, args);
@@ -110,7 +110,7 @@ public final class CtlMain implements Runnable {
         return line;
     }
 
-    /// Without a command there is nothing to do but to say what there is.
+    /// Called when no command is given.
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing command");
@@ -119,23 +119,24 @@ public final class CtlMain implements Runnable {
     private static int wrongUsage(Console console, ParameterException e) {
         String path = e.getCommandLine().getCommandSpec().qualifiedName();
         String usage = e.getCommandLine().getHelp().synopsis(0).strip();
-        console.complain("Usage: " + usage);
-        console.complain("Try '" + path + " --help' for help.");
-        console.complain("");
-        console.complain("Error: " + e.getMessage());
+        console.printError("Usage: " + usage);
+        console.printError("Try '" + path + " --help' for help.");
+        console.printError("");
+        console.printError("Error: " + e.getMessage());
         return CommandLine.ExitCode.USAGE;
     }
 
     private static int failed(Console console, Exception e) {
         console.progress("");
         switch (e) {
-            case CtlError.Aborted _, ClientException.Interrupted _ -> console.complain("Aborted!");
-            case ClientException error -> console.complain("Error: " + error.getMessage());
-            case CtlError.Unread _ -> {}
+            case CtlError.Aborted _, ClientException.Interrupted _ ->
+                    console.printError("Aborted!");
+            case ClientException error -> console.printError("Error: " + error.getMessage());
+            case CtlError.OutputClosed _ -> {}
             default -> {
                 ToolLog.unexpected(e);
-                console.complain(
-                        "Error: unexpected: %s. This is a bug; LOGLEVEL=DEBUG shows where."
+                console.printError(
+                        "Error: unexpected: %s. This is a bug; set LOGLEVEL=DEBUG for a stack trace."
                                 .formatted(e));
             }
         }

@@ -3,21 +3,21 @@ package io.tamada.ctl;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Options before the command's name.
+/// The options that precede the command name.
 public final class GlobalOptions {
 
     @Option(
             names = {"-c", "--config-file"},
             paramLabel = "PATH",
             description =
-                    "Configuration file or folder; an agent's own file will do. Default: $PATRONICTL_CONFIG_FILE, then"
-                            + " ~/.config/tamada/tamadactl.yaml, then ~/.config/patroni/patronictl.yaml.")
+                    "Configuration file or directory; a member's file can be used. Default: $PATRONICTL_CONFIG_FILE, then ~/.config/tamada/tamadactl.yaml, then ~/.config/patroni/patronictl.yaml.")
     @Nullable String configFile;
 
     @Option(
             names = {"-d", "--dcs-url", "--dcs"},
             paramLabel = "URL",
-            description = "The store, as [scheme://][host][:port][/namespace]. Default: $DCS_URL.")
+            description =
+                    "DCS address, as [scheme://][host][:port][/namespace]. Default: $DCS_URL.")
     @Nullable String dcsUrl;
 
     @Option(
@@ -28,7 +28,6 @@ public final class GlobalOptions {
     @Option(
             names = "--strict-exit",
             description =
-                    "Exit with 3 when a member or the store refused, and with 4 when nobody knows what came of it."
-                            + " Without it both exit with 0, as scripts made for Patroni expect.")
+                    "Exit with 3 if a member or the DCS rejects the request, and with 4 if the result is unknown. By default both exit with 0, like patronictl.")
     public boolean strictExit;
 }

@@ -13,10 +13,18 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// What libraries have to say, on standard error: warnings, unless `LOGLEVEL` asks for more.
+/// Logging of `tamadactl`, to standard error.
+///
+/// Tamada logs warnings unless `LOGLEVEL` sets another level. Third-party libraries log only at
+/// `DEBUG`: a failure that affects the command is reported as its error, and the other messages,
+/// such as Netty's warning on a host without a MAC address, need no action. This also covers SLF4J,
+/// which is bound to `java.util.logging`.
 final class ToolLog {
 
     private static final Logger LOGGER = Logger.getLogger("io.tamada.ctl");
+
+    /// Kept in a field because `java.util.logging` drops an unreferenced logger and its handlers.
+    private static final Logger TAMADA = Logger.getLogger("io.tamada");
 
     private ToolLog() {}
 
@@ -30,22 +38,24 @@ final class ToolLog {
         handler.setLevel(level);
         handler.setFormatter(new Line());
         Logger root = Logger.getLogger("");
-        root.setLevel(level);
-        root.addHandler(handler);
+        root.setLevel(Level.OFF);
+        Logger enabled = level.equals(Level.FINE) ? root : TAMADA;
+        enabled.setLevel(level);
+        enabled.addHandler(handler);
     }
 
-    /// Keeps the trace of a bug for those who ask for it.
+    /// Logs the stack trace of a bug at level `DEBUG`.
     static void unexpected(Exception e) {
         LOGGER.log(Level.FINE, "unexpected", e);
     }
 
-    static Level level(@Nullable String word, Level byDefault) {
+    static Level level(@Nullable String word, Level defaultValue) {
         return switch (word == null ? "" : word.toUpperCase(Locale.ROOT)) {
             case "DEBUG" -> Level.FINE;
             case "INFO" -> Level.INFO;
             case "WARNING", "WARN" -> Level.WARNING;
             case "ERROR", "CRITICAL", "FATAL" -> Level.SEVERE;
-            default -> byDefault;
+            default -> defaultValue;
         };
     }
 

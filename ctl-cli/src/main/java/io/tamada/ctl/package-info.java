@@ -1,4 +1,4 @@
-/// `tamadactl`: what an operator asks of a running cluster, from a shell.
+/// `tamadactl`, the command-line tool for managing a running cluster.
 @NullMarked
 package io.tamada.ctl;
 

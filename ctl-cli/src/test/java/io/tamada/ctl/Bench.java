@@ -1,12 +1,16 @@
 package io.tamada.ctl;
 
+import io.tamada.client.ClusterClient;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.Waiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /// A machine for the tool: a store in memory, members that answer as told, an operator who answers
 /// as told, and a clock that moves when the tool waits.
@@ -44,9 +49,17 @@ public final class Bench implements AutoCloseable {
     }
 
     Bench(Path home, StoreNetwork network) {
+        this(home, network, null);
+    }
+
+    /// @param storeTime the clock of the store; null for the manual one
+    private Bench(Path home, StoreNetwork network, @Nullable TimeSource storeTime) {
         this.home = home;
         time.setWall(NOW);
-        shelf = MemoryProvider.shelf(id, time, network);
+        shelf =
+                storeTime == null
+                        ? MemoryProvider.shelf(id, time, time.jumping(), network)
+                        : MemoryProvider.shelf(id, storeTime, Waiter.sleeping(storeTime), network);
         environment.put("PATRONI_MEMORY_ID", id);
         environment.put("PATRONI_SCOPE", "batman");
     }
@@ -76,13 +89,13 @@ public final class Bench implements AutoCloseable {
         try {
             WriteResult written =
                     store(path)
-                            .connect(time.jumping(), StoreNetwork.PERFECT)
+                            .connect(shelf.waiter(), StoreNetwork.PERFECT)
                             .put(
                                     key,
                                     value.replace("API", members.url()),
                                     Precondition.whatever(),
                                     null,
-                                    Deadline.after(time, Duration.ofSeconds(1)));
+                                    Deadline.after(shelf.time(), Duration.ofSeconds(1)));
             if (!written.isApplied()) {
                 throw new IllegalStateException(written.toString());
             }
@@ -130,6 +143,18 @@ public final class Bench implements AutoCloseable {
     /// @param code the exit code
     public record Ran(int code, String out, String err) {}
 
+    /// A bench for [#client()], which uses the system clock.
+    static Bench inRealTime(Path home) {
+        return new Bench(home, StoreNetwork.PERFECT, new SystemTime());
+    }
+
+    /// A typed client for the same cluster.
+    ClusterClient client() {
+        return ClusterClient.fromConfig(
+                        Map.of("scope", "batman", MemoryProvider.SECTION, Map.of("id", id)))
+                .open();
+    }
+
     /// Runs the tool with these arguments.
     public Ran run(String arguments, String... answers) {
         return run(List.of(arguments.split(" ")), answers);
@@ -138,12 +163,12 @@ public final class Bench implements AutoCloseable {
     Ran run(List<String> arguments, String... answers) {
         console = new ScriptedConsole(terminal);
         console.answers(Arrays.asList(answers));
-        int code = CtlMain.run(world(), new ArrayList<>(arguments).toArray(String[]::new));
+        int code = CtlMain.run(host(), new ArrayList<>(arguments).toArray(String[]::new));
         return new Ran(code, stable(console.out()), stable(console.err()));
     }
 
-    World world() {
-        return new World(
+    HostEnvironment host() {
+        return new HostEnvironment(
                 console,
                 environment,
                 home,

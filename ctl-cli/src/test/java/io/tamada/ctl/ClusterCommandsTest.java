@@ -2,6 +2,10 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.StandbySource;
 import io.tamada.ctl.command.StoreServersCommand;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ha.dcs.StoreServers;
@@ -75,28 +79,27 @@ class ClusterCommandsTest {
     void theServersOfAStoreThatIsRunApartAreNotOurs() {
         for (String command : List.of("store-servers", "remove-store-server 10.0.0.3:2222")) {
             assertThat(bench.run(command).err())
-                    .startsWith("Error: This store is not run by the members");
+                    .startsWith("Error: This DCS is not embedded in the members");
         }
     }
 
     @Test
     void theServersOfTheStoreAreShown() {
-        assertThat(
-                        OutputFormat.PRETTY.render(
-                                StoreServersCommand.table(
-                                        List.of(
-                                                new StoreServers.Server("a:1", true, true),
-                                                new StoreServers.Server("b:1", false, false))),
-                                "",
-                                false))
+        List<StoreServers.Server> servers =
+                List.of(
+                        new StoreServers.Server("a:1", true, true),
+                        new StoreServers.Server("b:1", false, false));
+        assertThat(StoreServersCommand.text(servers, OutputFormat.JSON))
+                .contains("\"State\": \"not heard of\"");
+        assertThat(StoreServersCommand.text(servers, OutputFormat.PRETTY))
                 .isEqualTo(
                         """
-                        +--------+----------+--------------+
-                        | Server | Role     | State        |
-                        +--------+----------+--------------+
-                        | a:1    | Leader   | running      |
-                        | b:1    | Follower | not heard of |
-                        +--------+----------+--------------+
+                        +--------+----------+-------------+
+                        | Server | Role     | State       |
+                        +--------+----------+-------------+
+                        | a:1    | Leader   | running     |
+                        | b:1    | Follower | unreachable |
+                        +--------+----------+-------------+
                         """);
     }
 
@@ -347,6 +350,36 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void theClientDemotesAndPromotesACluster() {
+        String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\"}";
+        bench.close();
+        bench = Bench.inRealTime(home).pair();
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.promoteCluster().message()).contains("already in the required state");
+            assertThat(
+                            client.demoteCluster(new StandbySource(null, null, "slot", null))
+                                    .isSuccess())
+                    .isFalse();
+            assertThat(bench.members.requests()).isEmpty();
+
+            bench.members.answer("PATCH /config", 200, "{}");
+            bench.members.effect(
+                    "PATCH /config",
+                    () -> bench.key("members/pg0", member.formatted("standby_leader")));
+            assertThat(client.demoteCluster(StandbySource.primary("dc1", 5432).withSlot("dc2")))
+                    .isEqualTo(new OperationResult(Outcome.DONE, "Cluster batman is demoted"));
+
+            bench.members.effect(
+                    "PATCH /config", () -> bench.key("members/pg0", member.formatted("primary")));
+            assertThat(client.promoteCluster().message()).isEqualTo("Cluster batman is promoted");
+        }
+        assertThat(bench.members.requests())
+                .containsExactly(
+                        "PATCH /config {\"standby_cluster\": {\"host\": \"dc1\", \"port\": 5432, \"primary_slot_name\": \"dc2\"}}",
+                        "PATCH /config {\"standby_cluster\": null}");
+    }
+
+    @Test
     void demoteClusterNeedsASource() {
         assertThat(bench.run("demote-cluster").err())
                 .isEqualTo(
@@ -371,7 +404,7 @@ class ClusterCommandsTest {
         assertThat(ran.err()).contains("Warning: no journal from pg0");
         assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.run("why --since often").err())
-                .startsWith("Error: 'often' is not a span of time");
+                .startsWith("Error: Invalid duration 'often'");
         assertThat(bench.run("why --member x").err())
                 .isEqualTo("Error: Member x does not exist in the cluster\n");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.client.internal.DcsUrl;
-import io.tamada.ctl.output.YamlText;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
@@ -187,13 +187,13 @@ class ConfigurationTest {
         Bench.Ran ran = bench.run("list");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err())
-                .startsWith("Error: No store is configured: give a configuration file with -c");
+                .startsWith("Error: No DCS is configured: pass a configuration file with -c");
     }
 
     @Test
     void aStoreThatIsNotInstalledIsNamedBesideThoseThatAre() {
         assertThat(bench.run("-d zanzibar://h:1 list").err())
-                .startsWith("Error: Unknown dcs scheme: zanzibar; stores that are installed")
+                .startsWith("Error: Unknown dcs scheme: zanzibar; available schemes: ")
                 .contains("raft");
     }
 
@@ -215,7 +215,7 @@ class ConfigurationTest {
         assertThat(bench.run("configure -d etcd3://h -c " + file, "", "n").err())
                 .isEqualTo("Error: Aborted configure\n");
         assertThat(bench.run("configure --force").err())
-                .isEqualTo("Error: With --force the store has to be named: --dcs URL\n");
+                .isEqualTo("Error: --force requires the DCS address: --dcs URL\n");
     }
 
     @Test
@@ -233,7 +233,7 @@ class ConfigurationTest {
         assertThat(ran.err().lines())
                 .singleElement()
                 .asString()
-                .startsWith("Error: The store does not answer: ");
+                .startsWith("Error: Could not read the DCS: ");
     }
 
     @ParameterizedTest

@@ -45,7 +45,7 @@ class DoctorCommandTest {
         bench.key("config", "{\"pause\":true}");
         Bench.Ran ran = bench.run("doctor");
         assertThat(ran.out())
-                .contains("warning  cluster: it is paused")
+                .contains("warning  cluster: paused")
                 .endsWith("Problems: 0, warnings: 1\n");
         assertThat(ran.code()).isEqualTo(3);
     }
@@ -78,7 +78,7 @@ class DoctorCommandTest {
                 WELL.replace(
                         "{\"state\"",
                         "{\"replication\":[{\"application_name\":\"pg1\",\"state\":\"streaming\"}],\"state\""));
-        assertThat(bench.run("doctor").out()).endsWith("All is well\n");
+        assertThat(bench.run("doctor").out()).endsWith("All checks passed\n");
     }
 
     @Test
@@ -93,7 +93,7 @@ class DoctorCommandTest {
         Bench.Ran ran = bench.run("doctor nobody");
         assertThat(ran.err())
                 .isEqualTo(
-                        "Error: The store knows no cluster 'nobody': see its name and the namespace\n");
+                        "Error: Cluster 'nobody' does not exist in the DCS; check the cluster name and the namespace\n");
         assertThat(ran.code()).isEqualTo(1);
     }
 

@@ -76,7 +76,7 @@ class DocumentedCommandsTest {
                         .toArray(String[]::new);
         try (Bench bench = new Bench(home)) {
             CommandLine line =
-                    CtlMain.commandLine(new CtlMain(), new Ctl(bench.world(), new GlobalOptions()));
+                    CtlMain.commandLine(new CtlMain(), new Ctl(bench.host(), new GlobalOptions()));
             Object _ = line.parseArgs(words);
             return null;
         } catch (MissingParameterException e) {

@@ -142,7 +142,7 @@ class ListCommandTest {
         Bench.Ran ran = bench.run("list");
         assertThat(ran.code()).isZero();
         assertThat(ran.out()).isEmpty();
-        assertThat(ran.err()).startsWith("Warning: nothing to show");
+        assertThat(ran.err()).startsWith("Warning: no cluster name given");
     }
 
     @Test
@@ -197,7 +197,7 @@ class ListCommandTest {
     @Test
     void repetitionsEndWithTheirReader() {
         int[] rounds = {0};
-        World world = bench.pair().whileWaiting(50, () -> rounds[0]++).world();
+        HostEnvironment host = bench.pair().whileWaiting(50, () -> rounds[0]++).host();
         OutputStream closed =
                 new OutputStream() {
                     @Override
@@ -210,15 +210,15 @@ class ListCommandTest {
                 new TerminalConsole(
                         new PrintStream(closed, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8));
-        World unread =
-                new World(
+        HostEnvironment unread =
+                new HostEnvironment(
                         console,
-                        world.environment(),
-                        world.home(),
-                        world.time(),
-                        world.zone(),
-                        world.pauses(),
-                        world.stores());
+                        host.environment(),
+                        host.home(),
+                        host.time(),
+                        host.zone(),
+                        host.pauses(),
+                        host.stores());
         assertThat(CtlMain.run(unread, "list", "-W")).isEqualTo(1);
         assertThat(rounds[0]).isZero();
         assertThat(CtlMain.run(unread, "--help")).isZero();

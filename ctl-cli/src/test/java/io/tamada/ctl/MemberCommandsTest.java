@@ -40,6 +40,31 @@ class MemberCommandsTest {
     }
 
     @Test
+    void aRollingRestartIncludesAMemberWithANewMinorVersion() {
+        try (FakeMembers pg1 = new FakeMembers()) {
+            String status = "{\"state\":\"running\",\"tamada\":{}}";
+            bench.key(
+                    "members/pg1",
+                    "{\"api_url\":\"%s\",\"state\":\"running\",\"role\":\"replica\"}"
+                            .formatted(pg1.url()));
+            for (FakeMembers member : List.of(bench.members, pg1)) {
+                member.answer("GET /patroni", 200, status)
+                        .answer("GET /live", 200, "{\"server_outdated\":false}");
+            }
+            String command = "restart batman --rolling --dry-run";
+            assertThat(bench.run(command).out()).contains("No member needs a restart");
+
+            pg1.answer("GET /live", 200, "{\"server_outdated\":true}");
+            assertThat(bench.run(command).out())
+                    .endsWith("+\n1. restart standby pg1\nNothing was changed\n");
+
+            bench.members.answer("GET /live", 200, "{\"server_outdated\":true}");
+            assertThat(bench.run(command).out())
+                    .contains("1. restart standby pg1\n2. switch over from pg0");
+        }
+    }
+
+    @Test
     void restartSendsItsFilters() {
         bench.members.answer("POST /restart", 202, "Restart scheduled");
         bench.members.answer("DELETE /restart", 404, "no restarts are scheduled");
@@ -154,7 +179,7 @@ class MemberCommandsTest {
         bench.members.answer("POST /restart", 503, "restart failed");
         bench.members.answer("GET /patroni", 200, "{\"state\": \"restart failed\"}");
         assertThat(bench.run("restart batman --force").err())
-                .isEqualTo("Warning: PostgreSQL of pg0 did not come back. Not restarted: pg1\n");
+                .isEqualTo("Warning: PostgreSQL on pg0 did not start again. Not restarted: pg1\n");
         assertThat(bench.members.requests()).containsOnlyOnce("POST /restart {}");
     }
 
@@ -206,7 +231,8 @@ class MemberCommandsTest {
     void anUnknownNameAmongKnownOnesIsWarnedOf() {
         Bench.Ran ran = bench.run("reload batman pg1 typo --force");
         assertThat(ran.err())
-                .isEqualTo("Warning: left out, for they are not members of cluster batman: typo\n");
+                .isEqualTo(
+                        "Warning: skipped because they are not members of cluster batman: typo\n");
         assertThat(ran.out())
                 .endsWith(
                         "Reload request received for member pg1 and will be processed within 10 seconds\n");
@@ -310,6 +336,7 @@ class MemberCommandsTest {
         Bench.Ran ran = bench.run("flush batman pg1");
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err())
-                .endsWith("Error: The last argument is 'restart' or 'switchover', not 'pg1'\n");
+                .endsWith(
+                        "Error: The last argument must be 'restart' or 'switchover', not 'pg1'\n");
     }
 }

@@ -5,9 +5,10 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.InMemoryStore;
-import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.Waiter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,16 +22,20 @@ public final class MemoryProvider implements DcsProvider {
     private static final Map<String, Shelf> SHELVES = new ConcurrentHashMap<>();
 
     /// @param network what lies between the tool and the store
-    record Shelf(ManualTime time, StoreNetwork network, Map<String, InMemoryStore> stores) {
+    record Shelf(
+            TimeSource time,
+            Waiter waiter,
+            StoreNetwork network,
+            Map<String, InMemoryStore> stores) {
 
         InMemoryStore store(String path) {
             return stores.computeIfAbsent(path, _ -> new InMemoryStore(time));
         }
     }
 
-    static Shelf shelf(String id, ManualTime time, StoreNetwork network) {
+    static Shelf shelf(String id, TimeSource time, Waiter waiter, StoreNetwork network) {
         return SHELVES.computeIfAbsent(
-                id, _ -> new Shelf(time, network, new ConcurrentHashMap<>()));
+                id, _ -> new Shelf(time, waiter, network, new ConcurrentHashMap<>()));
     }
 
     static void remove(String id) {
@@ -64,7 +69,7 @@ public final class MemoryProvider implements DcsProvider {
         String group = context.group() == null ? "" : "/" + context.group();
         InMemoryStore store = shelf.store(context.namespace() + "/" + context.scope() + group);
         return new KeyValueDcs(
-                store.connect(shelf.time().jumping(), shelf.network()),
+                store.connect(shelf.waiter(), shelf.network()),
                 context.member(),
                 context.timings().ttl());
     }

@@ -26,27 +26,50 @@ class ReferenceTest {
             """
             # tamadactl
 
-            The operator's command, for clusters of Tamada members, of Patroni members, and of both. It understands `patronictl`'s
-            commands and options, asks the same questions in the same order and prints the same tables.
+            `tamadactl` monitors and manages clusters of Tamada members, Patroni members or both. It accepts the commands and options
+            of `patronictl`, prompts for the same input in the same order, and prints the same tables.
 
-            **Which store, which cluster.** The configuration is, in this order: the file or folder of `-c`, that of
-            `$PATRONICTL_CONFIG_FILE`, `~/.config/tamada/tamadactl.yaml`, `~/.config/patroni/patronictl.yaml`. An agent's own file
-            will do. `PATRONI_*` and `TAMADA_*` variables count more than the file, and are enough without one. `-d` (or `$DCS_URL`)
-            names another store; credentials and certificates that the file has for that kind of store stay. Where a cluster may be
-            left out, it is the configured `scope`.
+            ## Configuration
 
-            **How members are asked.** With the user and password of `ctl.authentication`, else of `restapi.authentication`; their
-            certificates are checked against `ctl.cacert`, else `restapi.cafile`; `ctl.certfile`, `ctl.keyfile` and
-            `ctl.keyfile_password` are the tool's own certificate; `-k` or `ctl.insecure` checks nothing.
+            `tamadactl` uses the first of these. A member's configuration file can be used.
 
-            **Exit codes.** 0: done. 1: an error, told in one line, or a question answered with no. 2: wrong usage. When a member or
-            the store refuses what it was asked for, the code is 0 as scripts made for Patroni expect; with `--strict-exit` it is 3, and
-            4 when nobody knows what came of it.
+            1. The file or directory given with `-c`
+            2. `$PATRONICTL_CONFIG_FILE`
+            3. `~/.config/tamada/tamadactl.yaml`
+            4. `~/.config/patroni/patronictl.yaml`
 
-            **On a terminal** there are colours, unless `NO_COLOR` is set, and long work tells how far it is. Ctrl-C leaves the tool;
-            what a member was asked for goes on there.
+            `PATRONI_*` and `TAMADA_*` environment variables override the file, and also work without one. `-d` or `$DCS_URL` selects
+            another DCS; credentials and certificates in the file's section for that backend still apply. If the cluster name is
+            optional, it defaults to `scope`.
 
-            This file is printed from the commands by `ReferenceTest`.
+            Requests to the REST API of members use these settings:
+
+            | Purpose | Setting |
+            |---|---|
+            | User name and password | `ctl.authentication`, otherwise `restapi.authentication` |
+            | CA certificates | `ctl.cacert`, otherwise `restapi.cafile` |
+            | Client certificate | `ctl.certfile`, `ctl.keyfile`, `ctl.keyfile_password` |
+            | Skip certificate verification | `-k` or `ctl.insecure`; with a client certificate, only the host name check is skipped |
+
+            ## Exit codes
+
+            | Code | Meaning |
+            |---|---|
+            | 0 | Success. Without `--strict-exit`, also the cases of codes 3 and 4, as in `patronictl`. |
+            | 1 | An error, or a confirmation was declined. |
+            | 2 | Invalid usage. |
+            | 3 | With `--strict-exit`: a member or the DCS rejected the request. |
+            | 4 | With `--strict-exit`: the result is unknown. |
+
+            ## Output
+
+            On a terminal, long operations show their progress, and output is colored unless `NO_COLOR` is set. Ctrl-C exits
+            `tamadactl` but does not cancel an operation that a member has accepted.
+
+            Log messages go to standard error. `LOGLEVEL` sets the level; the default is `WARNING`. Messages of third-party
+            libraries, such as the DCS clients, appear only with `LOGLEVEL=DEBUG`.
+
+            This page is generated from the command definitions by `ReferenceTest`.
             """;
 
     @TempDir private Path home;
@@ -74,9 +97,9 @@ class ReferenceTest {
         try (Bench bench = new Bench(home)) {
             CtlMain root = new CtlMain();
             CommandLine line =
-                    CtlMain.commandLine(root, new Ctl(bench.world(), new GlobalOptions()));
+                    CtlMain.commandLine(root, new Ctl(bench.host(), new GlobalOptions()));
             StringBuilder text = new StringBuilder(INTRODUCTION);
-            text.append("\n## Before the command\n");
+            text.append("\n## Global options\n");
             arguments(text, line.getCommandSpec());
             for (Map.Entry<String, CommandLine> each : line.getSubcommands().entrySet()) {
                 CommandSpec spec = each.getValue().getCommandSpec();

@@ -36,7 +36,7 @@ final class ScriptedConsole implements Console {
     }
 
     @Override
-    public synchronized void complain(String line) {
+    public synchronized void printError(String line) {
         err.append(line).append('\n');
     }
 

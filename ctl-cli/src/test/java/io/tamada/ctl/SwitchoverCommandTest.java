@@ -74,7 +74,7 @@ class SwitchoverCommandTest {
                         "members/pg1",
                         "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"timeline\":1}");
         Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
-        assertThat(ran.out()).contains("problem  pg1: it does not stream\n");
+        assertThat(ran.out()).contains("problem  pg1: not streaming\n");
         assertThat(ran.err())
                 .isEqualTo("Error: The switchover would be refused; nothing was changed\n");
         assertThat(ran.code()).isEqualTo(1);
@@ -94,7 +94,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover --force --max-gap 5s");
         assertThat(ran.err())
                 .isEqualTo(
-                        "Error: --max-gap: the leader pg0 runs Patroni 4.1.4, which can't keep to it\n");
+                        "Error: --max-gap: the leader pg0 runs Patroni 4.1.4, which does not support it\n");
         assertThat(bench.members.requests()).containsExactly("GET /patroni");
     }
 
@@ -142,8 +142,8 @@ class SwitchoverCommandTest {
                     switchover --force --candidate nobody              | Error: Member nobody does not exist in cluster batman or is tagged as nofailover
                     switchover --force --scheduled tomorrow            | Error: Unable to parse scheduled timestamp (tomorrow). It should be in an unambiguous format (e.g. ISO 8601)
                     switchover nobody --force                          | Error: This cluster has no leader
-                    switchover --force --max-gap soon                  | Error: 'soon' is not a span of time; write for example 90s, 30min, 1h or 2d
-                    switchover --force --max-gap 0                     | Error: --max-gap: at least a second is needed
+                    switchover --force --max-gap soon                  | Error: Invalid duration 'soon'; use for example 90s, 30min, 1h or 2d
+                    switchover --force --max-gap 0                     | Error: --max-gap must be at least 1 second
                     failover --force                                   | Error: Failover could be performed only to a specific candidate
                     failover --force --candidate pg0                   | Error: Member pg0 is already the leader of cluster batman
                     failover nobody --force                            | Error: No candidates found to failover to
@@ -208,7 +208,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover --force --candidate pg1");
         assertThat(ran.out())
                 .contains("Could not switchover using Patroni api, falling back to DCS\n");
-        assertThat(ran.err()).startsWith("Warning: ").contains("refuses connections");
+        assertThat(ran.err()).startsWith("Warning: ").contains(": connection refused");
         assertThat(bench.valueOf("failover")).isEqualTo("{\"leader\":\"pg0\",\"member\":\"pg1\"}");
     }
 

@@ -8,16 +8,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// What the tool uses of a configuration, which may be an agent's own. Nothing else in it is looked
-/// at.
+/// The client settings in a configuration, which may be a member's. Other keys are ignored.
 ///
-/// @param section which store to use where the operator named one; null to take the first that is
-///   configured
+/// @param section the DCS section to use; null for the first configured one
 public record ClientSettings(ConfigDocument document, @Nullable String section) {
 
     private static final String NAMESPACE = "/service";
 
-    /// The cluster that commands mean when none is named; null when the configuration names none.
+    /// The default cluster name; null if not configured.
     public @Nullable String scope() {
         return text("scope");
     }
@@ -43,7 +41,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section) 
                 .timings();
     }
 
-    /// How to talk to members.
+    /// The credentials and TLS settings for the REST API.
     public RestAccess restAccess(boolean insecure) {
         String credentials = credentials("ctl");
         boolean unverified = insecure || Values.bool(document.at("ctl", "insecure")).orElse(false);
@@ -63,7 +61,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section) 
         return user != null && password != null ? user + ":" + password : text(section, "auth");
     }
 
-    /// The store's section: the one named, else the first of those available that is configured.
+    /// The DCS section: the given one, otherwise the first available one that is configured.
     ///
     /// @throws ClientException when there is none
     public String storeSection(List<String> available) {
@@ -75,9 +73,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section) 
                 .findFirst()
                 .orElseThrow(() ->
                         new ClientException(
-                                "No store is configured: give a configuration file with -c, or a store with -d"
-                                        + " (-d STORE://host:port), or PATRONI_* variables;"
-                                        + " sections of the stores that are installed: "
+                                "No DCS is configured: pass a configuration file with -c, pass a DCS with -d SCHEME://host:port, or set PATRONI_* variables. Installed DCS backends: "
                                         + available));
     }
 
@@ -86,7 +82,7 @@ public record ClientSettings(ConfigDocument document, @Nullable String section) 
         return value == null || value.toString().isEmpty() ? null : value.toString();
     }
 
-    private long number(String key, long byDefault) {
-        return Values.integer(document.at(key)).orElse(byDefault);
+    private long number(String key, long defaultValue) {
+        return Values.integer(document.at(key)).orElse(defaultValue);
     }
 }

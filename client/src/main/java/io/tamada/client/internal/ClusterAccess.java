@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/// What an operation works with: a cluster's DCS, its members' REST APIs, time, and who follows the
-/// progress.
+/// The context of an operation: the DCS, the REST API of the members, the clock and the progress
+/// listener.
 public record ClusterAccess(
         ClusterDcs dcs, MemberApi api, TimeSource time, Pauses pauses, ProgressListener progress) {
 
     /// @throws InvalidRequest when there is no such member
     public MemberStatus member(String name) {
-        List<MemberStatus> all = dcs.look().members();
+        List<MemberStatus> all = dcs.read().members();
         return all.stream()
                 .filter(member -> member.name().value().equals(name))
                 .findFirst()
@@ -40,7 +40,7 @@ public record ClusterAccess(
 
     /// Polls until a condition holds.
     ///
-    /// @return false when the timeout is over first, or the wait was interrupted
+    /// @return false on timeout or interruption
     public boolean await(
             String what, Duration timeout, Duration interval, BooleanSupplier condition) {
         Deadline deadline = Deadline.after(time, timeout);

@@ -21,20 +21,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster in its store, as an operator names it. With Citus it has groups, of which one is
-/// addressed: the one asked for, else the coordinator's.
+/// Access to one cluster in the DCS. With Citus, calls address the requested group, or by default
+/// the coordinator.
 public final class ClusterDcs implements AutoCloseable {
 
     private static final int COORDINATOR = 0;
 
-    /// Stores don't list groups, so they are looked for upwards from the coordinator. Groups that
-    /// were retired leave gaps: only after one that is longer than this there are no more.
+    /// The DCS cannot list groups, so they are probed in ascending order from the coordinator.
+    /// Removed groups leave gaps; the search ends after a gap longer than this.
     private static final int GAP_MAX = 10;
 
     private static final int READS = 3;
 
-    /// With the first call the store's client is loaded, which takes its time on a busy machine.
-    private static final Duration PATIENCE_MIN = Duration.ofSeconds(10);
+    /// The first call also loads the DCS client, which is slow on a busy host.
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
 
     private final String name;
     private final @Nullable Integer group;
@@ -65,7 +65,7 @@ public final class ClusterDcs implements AutoCloseable {
         return settings.isCitus();
     }
 
-    /// The group that was asked for; null for none.
+    /// The requested group; null for none.
     public @Nullable Integer group() {
         return group;
     }
@@ -75,31 +75,30 @@ public final class ClusterDcs implements AutoCloseable {
     }
 
     /// Reads the cluster, or the group that is addressed.
-    public GroupView look() {
-        return look(addressed());
+    public GroupView read() {
+        return read(addressed());
     }
 
-    /// How long a read of the store takes: the shortest of some, since the first one also connects.
-    public Duration readTakes() {
+    /// The DCS read latency: the minimum of several reads, because the first one also connects.
+    public Duration readLatency() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < READS; i++) {
             long begun = time.nanos();
-            look();
+            read();
             least = Math.min(least, time.nanos() - begun);
         }
         return Duration.ofNanos(least);
     }
 
-    /// Reads what tables show and what members are chosen from: all groups, unless one was asked
-    /// for.
-    public List<GroupView> lookAtAll() {
+    /// Reads all groups, or only the requested one.
+    public List<GroupView> readAll() {
         if (group != null || !isCitus()) {
-            return List.of(look());
+            return List.of(read());
         }
         List<GroupView> result = new ArrayList<>();
         int last = COORDINATOR;
         for (int number = COORDINATOR; number <= last + GAP_MAX + 1; number++) {
-            GroupView view = look(number);
+            GroupView view = read(number);
             boolean exists =
                     !view.members().isEmpty()
                             || !(view.view().initialization() instanceof Initialization.Absent);
@@ -111,16 +110,15 @@ public final class ClusterDcs implements AutoCloseable {
         return result;
     }
 
-    private GroupView look(@Nullable Integer number) {
+    private GroupView read(@Nullable Integer number) {
         try {
             return switch (store(number).read(deadline())) {
                 case ReadResult.Seen(var view) -> GroupView.of(number, view);
                 case ReadResult.Unknown(String problem) ->
                         throw new ClientException(
-                                "The store does not answer: "
+                                "Could not read the DCS: "
                                         + problem
-                                        + ". Is it running, and is its address right in the configuration or in"
-                                        + " --dcs-url?");
+                                        + ". Check that it is running, and check its address in the configuration or in --dcs-url");
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -128,7 +126,7 @@ public final class ClusterDcs implements AutoCloseable {
         }
     }
 
-    /// Asks the store for hints that the addressed group has changed.
+    /// Subscribes to change notifications for the addressed group.
     public Subscription watch(WakeUps wakeUps) {
         return store(addressed()).watch(wakeUps);
     }
@@ -153,15 +151,15 @@ public final class ClusterDcs implements AutoCloseable {
         }
     }
 
-    /// The servers of the store itself.
+    /// The servers of an embedded DCS.
     ///
-    /// @throws ClientException when the store is run apart from the members, or does not answer
+    /// @throws ClientException if the DCS is external or unreachable
     public List<StoreServers.Server> storeServers() {
         try {
             return switch (servers().list(deadline())) {
                 case StoreServers.Listing.Seen(var found) -> found;
                 case StoreServers.Listing.Unknown(String problem) ->
-                        throw new ClientException("The store does not answer: " + problem);
+                        throw new ClientException("Could not read the DCS: " + problem);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -169,12 +167,12 @@ public final class ClusterDcs implements AutoCloseable {
         }
     }
 
-    /// Like [#storeServers()]; empty when the store is run apart from the members.
+    /// Like [#storeServers()], but empty for an external DCS.
     public List<StoreServers.Server> ownStoreServers() {
         return store(addressed()).servers().isPresent() ? storeServers() : List.of();
     }
 
-    /// Removes a server of the store itself.
+    /// Removes a server of an embedded DCS.
     public WriteResult removeStoreServer(String address) {
         try {
             return servers().remove(address, deadline());
@@ -189,12 +187,12 @@ public final class ClusterDcs implements AutoCloseable {
                 .servers()
                 .orElseThrow(() ->
                         new ClientException(
-                                "This store is not run by the members: look after its servers with its own tools"));
+                                "This DCS is not embedded in the members; manage its servers with its own tools"));
     }
 
     private Deadline deadline() {
-        Duration patience = settings.timings().retryTimeout();
-        return Deadline.after(time, patience.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : patience);
+        Duration timeout = settings.timings().retryTimeout();
+        return Deadline.after(time, timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout);
     }
 
     private synchronized DistributedConfigStore store(@Nullable Integer number) {
@@ -219,7 +217,7 @@ public final class ClusterDcs implements AutoCloseable {
                                     settings.timings(),
                                     time));
         } catch (IllegalArgumentException e) {
-            throw new ClientException("The store can't be opened: " + e.getMessage());
+            throw new ClientException("Could not open the DCS: " + e.getMessage());
         }
     }
 

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A store given as `[scheme://][host][:port][/namespace]`. Which schemes there are, with their
-/// ports and how their sections spell an address, the stores' providers tell.
+/// A DCS address in the form `[scheme://][host][:port][/namespace]`. The backends define the
+/// schemes, their default ports and the address keys of their sections.
 ///
-/// @param section the store's section, which is also the scheme
+/// @param section the configuration section of the DCS, which is also the scheme
 /// @param namespace null when the URL has none
 public record DcsUrl(
         String section, StoreUrl form, UrlAddress address, @Nullable String namespace) {
 
-    /// The schemes of the stores that there are.
+    /// The URL schemes of the installed backends.
     public static SortedMap<String, StoreUrl> schemes(DcsProviders providers) {
         SortedMap<String, StoreUrl> schemes = new TreeMap<>();
         for (String section : providers.sections()) {
@@ -45,7 +45,7 @@ public record DcsUrl(
         StoreUrl form = schemes.get(scheme);
         if (form == null) {
             throw new ClientException(
-                    "Unknown dcs scheme: %s; stores that are installed and can be named by a URL: %s"
+                    "Unknown dcs scheme: %s; available schemes: %s"
                             .formatted(scheme, schemes.keySet()));
         }
         String host = address.host().isEmpty() ? "localhost" : address.host();
@@ -61,8 +61,7 @@ public record DcsUrl(
                 .or(() -> first(schemes, StoreUrl::assumed))
                 .orElseThrow(() ->
                         new ClientException(
-                                "--dcs-url: give a scheme, as in STORE://host:port; stores that are installed"
-                                        + " and can be named by a URL: "
+                                "--dcs-url: a scheme is required, as in SCHEME://host:port; available schemes: "
                                         + schemes.keySet()));
     }
 
@@ -74,10 +73,10 @@ public record DcsUrl(
                 .findFirst();
     }
 
-    /// The configuration with this store in place of all others. Credentials and certificates that
-    /// the file has for this kind of store stay.
+    /// Returns the configuration with this DCS in place of any other. Credentials and certificates
+    /// in the section of this backend are kept.
     ///
-    /// @param sections of all stores
+    /// @param sections the section names of all backends
     public ConfigDocument applyTo(ConfigDocument document, List<String> sections) {
         Map<String, @Nullable Object> root = new LinkedHashMap<>(document.root());
         Map<String, @Nullable Object> own = new LinkedHashMap<>(document.section(section).root());

@@ -10,7 +10,7 @@ import io.tamada.ha.model.ReplicationMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the store said about one cluster, or about one group of a Citus cluster.
+/// The state of one cluster, or of one Citus group, as read from the DCS.
 ///
 /// @param group null without Citus
 public record GroupView(@Nullable Integer group, ClusterView view, ClusterSettings settings) {
@@ -60,8 +60,7 @@ public record GroupView(@Nullable Integer group, ClusterView view, ClusterSettin
                 : replication;
     }
 
-    /// Members in the order in which a request that any of them can serve is tried: the leader
-    /// first.
+    /// The members, leader first: the order for a request that any member can serve.
     public List<MemberStatus> leaderFirst() {
         return members().stream()
                 .sorted((a, b) -> Boolean.compare(isLeader(b), isLeader(a)))

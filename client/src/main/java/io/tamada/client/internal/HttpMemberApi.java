@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// [MemberApi] over HTTP. A call that takes long tells so, where somebody is looking.
+/// [MemberApi] over HTTP. Slow calls report their progress to the listener.
 public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -52,7 +52,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             Duration timeout) {
         String url = member.apiUrl();
         if (url == null) {
-            return new RestReply.Unreachable(member.name() + " publishes no REST address");
+            return new RestReply.Unreachable(
+                    member.name() + " has not published a REST API address");
         }
         HttpRequest request;
         try {
@@ -60,41 +61,43 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     request(UrlHost.askable(URI.create(url), CONNECT_TIMEOUT), method, path, body);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RestReply.Unreachable("interrupted before " + member.name() + " was asked");
+            return new RestReply.Unreachable(
+                    "interrupted before " + member.name() + " was contacted");
         } catch (UnresolvedAddressException e) {
             return new RestReply.Unreachable(
-                    "%s publishes %s, which is not a known host".formatted(member.name(), url));
+                    "could not resolve the REST API address of %s: %s"
+                            .formatted(member.name(), url));
         } catch (IllegalArgumentException e) {
             return new RestReply.Unreachable(
-                    "%s publishes a REST address that is not valid: %s"
+                    "%s has published an invalid REST API address: %s"
                             .formatted(member.name(), url));
         }
-        return asked(request, member, timeout, method.equals("GET"));
+        return send(request, member, timeout, method.equals("GET"));
     }
 
-    /// @param harmless it may be asked for twice
-    private RestReply asked(
-            HttpRequest request, MemberStatus member, Duration timeout, boolean harmless) {
-        CompletableFuture<HttpResponse<String>> answer = client.start(request, Json.LENGTH_MAX);
+    /// @param idempotent whether the request may be sent twice
+    private RestReply send(
+            HttpRequest request, MemberStatus member, Duration timeout, boolean idempotent) {
+        CompletableFuture<HttpResponse<String>> pending = client.start(request, Json.LENGTH_MAX);
         try {
-            HttpResponse<String> response = await(answer, member, timeout);
+            HttpResponse<String> response = await(pending, member, timeout);
             return new RestReply.Answered(response.statusCode(), response.body().strip());
         } catch (ExecutionException e) {
             RestReply failed = failed(e.getCause() == null ? e : e.getCause(), request.uri());
-            // The member may just have closed a connection that was left open: the next one is new.
-            return harmless && failed instanceof RestReply.Silent
-                    ? asked(request, member, timeout, false)
+            // The member may have closed an idle connection; the retry uses a new one.
+            return idempotent && failed instanceof RestReply.NoResponse
+                    ? send(request, member, timeout, false)
                     : failed;
         } catch (TimeoutException e) {
-            return new RestReply.Silent(
-                    "%s did not answer within %d seconds; it may still do what was asked"
+            return new RestReply.NoResponse(
+                    "%s did not respond within %d seconds; it may still execute the request"
                             .formatted(member.name(), timeout.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RestReply.Silent(
-                    "interrupted while " + member.name() + " was working on it");
+            return new RestReply.NoResponse(
+                    "interrupted while " + member.name() + " was processing the request");
         } finally {
-            answer.cancel(true);
+            pending.cancel(true);
             progress.waiting("");
         }
     }
@@ -120,7 +123,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     }
 
     private HttpResponse<String> await(
-            CompletableFuture<HttpResponse<String>> answer, MemberStatus member, Duration timeout)
+            CompletableFuture<HttpResponse<String>> pending, MemberStatus member, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
         long started = time.nanos();
         while (true) {
@@ -130,12 +133,12 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                 throw new TimeoutException();
             }
             try {
-                return answer.get(
+                return pending.get(
                         Math.min(1000, Math.max(1, left.toMillis())), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 if (progress.showsWaiting()) {
                     progress.waiting(
-                            "waiting for %s, %d s%s (leaving with Ctrl-C does not stop it)"
+                            "waiting for %s, %d s%s (Ctrl-C does not cancel the operation)"
                                     .formatted(
                                             member.name(),
                                             Duration.ofNanos(time.nanos() - started).toSeconds(),
@@ -145,7 +148,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         }
     }
 
-    /// What the member is at, where it says so.
+    /// The member's current task, if it reports one.
     private String phase(MemberStatus member) {
         String work = MemberFacts.of(List.of(member), this, time).getFirst().work();
         return work == null ? "" : ": " + work;
@@ -156,17 +159,17 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         return switch (cause) {
             case HttpConnectTimeoutException _ ->
                     new RestReply.Unreachable(
-                            "%s can't be reached within %d seconds"
+                            "could not connect to %s within %d seconds"
                                     .formatted(where, CONNECT_TIMEOUT.toSeconds()));
             case ConnectException e when e.getCause() instanceof UnresolvedAddressException ->
-                    new RestReply.Unreachable(uri.getHost() + " is not a known host");
-            case ConnectException _ -> new RestReply.Unreachable(where + " refuses connections");
+                    new RestReply.Unreachable(uri.getHost() + ": unknown host");
+            case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
             case SSLException e ->
                     new RestReply.Unreachable(
                             "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and --insecure"
                                     .formatted(where, firstLine(e)));
-            case IOException e -> new RestReply.Silent("%s: %s".formatted(where, firstLine(e)));
-            default -> new RestReply.Silent("%s: %s".formatted(where, firstLine(cause)));
+            case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));
+            default -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(cause)));
         };
     }
 

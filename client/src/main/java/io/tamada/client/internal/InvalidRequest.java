@@ -2,7 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 
-/// A request that does not fit the cluster's state. Nothing was sent.
+/// A request that is invalid in the current cluster state. Nothing was sent.
 public final class InvalidRequest extends ClientException {
 
     private static final long serialVersionUID = 1L;

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///   since
 public record LeaderChange(ClusterAccess access, GroupView view) {
 
-    /// The answer comes after twice the greater of this and `loop_wait`.
+    /// The member responds within twice the greater of this and `loop_wait`.
     private static final Duration ROUND = Duration.ofSeconds(10);
 
     private static final Duration SLACK = Duration.ofSeconds(30);
     private static final int JOURNAL_ENTRIES = 20;
 
-    /// @throws InvalidRequest when there is none
+    /// @throws InvalidRequest if the cluster has no leader
     public MemberStatus leader() {
         MemberName name = view.leaderName();
         if (name == null) {
@@ -50,7 +50,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return member == null ? MemberStatus.builder(name).build() : member;
     }
 
-    /// The members that may be asked to lead.
+    /// The members that can be named as the candidate.
     public List<String> candidates(String action) {
         List<String> names =
                 view.members().stream()
@@ -77,12 +77,12 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
     }
 
-    /// @throws InvalidRequest when the switchover can't be asked for
+    /// @throws InvalidRequest if the request is invalid
     public void validate(SwitchoverRequest request) {
         MemberStatus leader = leader();
         Duration gap = request.maxGap();
         if (gap != null && gap.toSeconds() < 1) {
-            throw new InvalidRequest("--max-gap: at least a second is needed");
+            throw new InvalidRequest("--max-gap must be at least 1 second");
         }
         if (gap != null) {
             requireTamada(access.facts(leader));
@@ -96,11 +96,11 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// Patroni would ignore the limit.
     private static void requireTamada(MemberFacts leader) {
         if (!leader.answered()) {
-            throw new InvalidRequest("The leader can't be asked: " + leader.problem());
+            throw new InvalidRequest("The leader is unreachable: " + leader.problem());
         }
         if (!leader.isTamada()) {
             throw new InvalidRequest(
-                    "--max-gap: the leader %s runs %s, which can't keep to it"
+                    "--max-gap: the leader %s runs %s, which does not support it"
                             .formatted(leader.name(), leader.agent()));
         }
     }
@@ -119,7 +119,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                         access.facts(leader()),
                         access.facts(asked),
                         successor,
-                        access.dcs().readTakes())
+                        access.dcs().readLatency())
                 .result();
     }
 
@@ -146,7 +146,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         Duration timeout = timeout().plus(gap == null ? Duration.ZERO : gap);
         RestReply reply = access.api().call(leader, "POST", "switchover", body, timeout);
         if (reply instanceof RestReply.Answered(int status, _) && status == 501) {
-            // Old versions of Patroni know it under the other name.
+            // Old Patroni versions have only the /failover endpoint.
             reply = access.api().call(leader, "POST", "failover", body, timeout);
         }
         FailoverRequest.Schedule schedule =
@@ -187,13 +187,13 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                     new OperationResult(
                             Outcome.REFUSED,
                             reply.details() + (status == 503 ? reason(asked) : ""));
-            // It may be under way: writing the key as well could move the role twice.
-            case RestReply.Silent _ -> new OperationResult(Outcome.UNKNOWN, reply.details());
+            // The request may be in progress; also writing the key could change the leader twice.
+            case RestReply.NoResponse _ -> new OperationResult(Outcome.UNKNOWN, reply.details());
             case RestReply.Unreachable(String problem) -> writeDirectly(action, problem, direct);
         };
     }
 
-    /// The answer names no reason; the journal of a Tamada leader does.
+    /// The response contains no reason, but the journal of a Tamada leader does.
     private String reason(MemberStatus leader) {
         try {
             if (access.api().get(leader, "journal?limit=" + JOURNAL_ENTRIES)
@@ -214,7 +214,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 }
             }
         } catch (JsonException e) {
-            access.progress().warning("the leader's journal can't be read");
+            access.progress().warning("could not read the journal of the leader");
         }
         return "";
     }
@@ -263,10 +263,14 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             case WriteResult.Applied _ -> new OperationResult(Outcome.DONE, "");
             case WriteResult.Refused(String reason) ->
                     throw new InvalidRequest(
-                            "The request changed meanwhile and was left as it is (" + reason + ")");
+                            "The request was modified concurrently and was not cancelled ("
+                                    + reason
+                                    + ")");
             case WriteResult.Unknown(String problem) ->
                     throw new ClientException(
-                            "The store did not confirm (" + problem + "): look with 'list'");
+                            "The DCS did not confirm the change ("
+                                    + problem
+                                    + "); check with 'tamadactl list'");
         };
     }
 }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Requests to the REST API of members.
 public interface MemberApi {
 
-    /// Sends a request and waits for the answer, at most `timeout`.
+    /// Sends a request and waits at most `timeout` for the response.
     ///
-    /// @param path replaces the path of the member's address; null asks the address itself
+    /// @param path replaces the path of the member's API URL; null keeps it
     /// @param body a tree to be sent as JSON; null for none
     RestReply call(
             MemberStatus member,
@@ -18,7 +18,7 @@ public interface MemberApi {
             @Nullable Object body,
             Duration timeout);
 
-    /// For answers that take no work.
+    /// The timeout for requests that return immediately.
     Duration SHORT = Duration.ofSeconds(10);
 
     default RestReply get(MemberStatus member, @Nullable String path) {

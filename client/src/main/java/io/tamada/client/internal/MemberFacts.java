@@ -21,21 +21,21 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// What a member says of itself when it is asked, beside what it published.
+/// The status that a member reports over its REST API, together with its member key.
 ///
-/// @param document its status; empty when it did not answer
-/// @param problem why there is none; null when there is one
-/// @param ahead how far its clock is ahead of this machine's; null when it can't tell
+/// @param document the status; empty if the member did not respond
+/// @param problem why there is no status; null if there is one
+/// @param ahead how far the member's clock is ahead of the local one; null if unknown
 public record MemberFacts(
         MemberStatus member,
         Map<String, @Nullable Object> document,
         @Nullable String problem,
         @Nullable Duration ahead) {
 
-    /// An answer that took longer leaves too much room for where the clock stood.
-    private static final Duration TELLING = Duration.ofSeconds(1);
+    /// A slower response is too imprecise for measuring the clock offset.
+    private static final Duration CLOCK_PROBE_MAX = Duration.ofSeconds(1);
 
-    /// Asks all at once; the answers come in the same order.
+    /// Queries all members concurrently; the results are in the same order.
     public static List<MemberFacts> of(List<MemberStatus> members, MemberApi api, TimeSource time) {
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<MemberFacts>> asked =
@@ -60,21 +60,21 @@ public record MemberFacts(
         }
         try {
             Map<String, @Nullable Object> document = Json.parseObject(body);
-            boolean tellsTime = document.get("tamada") instanceof Map<?, ?>;
+            boolean reportsTime = document.get("tamada") instanceof Map<?, ?>;
             return new MemberFacts(
-                    member, document, null, tellsTime ? ahead(member, api, time) : null);
+                    member, document, null, reportsTime ? ahead(member, api, time) : null);
         } catch (JsonException e) {
-            return new MemberFacts(member, Map.of(), "its answer is no status: " + body, null);
+            return new MemberFacts(member, Map.of(), "invalid status response: " + body, null);
         }
     }
 
-    /// The member's clock against the middle of the request; null also after an answer that was too
-    /// slow to tell by.
+    /// The offset of the member's clock from the midpoint of the request; null if it is unknown or
+    /// the response was too slow.
     private static @Nullable Duration ahead(MemberStatus member, MemberApi api, TimeSource time) {
         long sent = time.nanos();
         RestReply reply = api.get(member, "live");
         long took = time.nanos() - sent;
-        if (took > TELLING.toNanos()) {
+        if (took > CLOCK_PROBE_MAX.toNanos()) {
             return null;
         }
         Instant middle = time.wall().minusNanos(took / 2);
@@ -97,7 +97,7 @@ public record MemberFacts(
         return problem == null;
     }
 
-    /// Whether the agent is ours, which understands more.
+    /// Whether the member runs Tamada, which has additional endpoints.
     public boolean isTamada() {
         return document.get("tamada") instanceof Map<?, ?>;
     }
@@ -112,7 +112,7 @@ public record MemberFacts(
                                 : member.version());
     }
 
-    /// As `server_version_num`; 0 when the server doesn't run.
+    /// The `server_version_num`; 0 if PostgreSQL is not running.
     long postgres() {
         return document.get("server_version") instanceof Number n ? n.longValue() : 0;
     }
@@ -130,23 +130,23 @@ public record MemberFacts(
         return parts[0] * 10_000 + (parts.length == 2 ? parts[1] : parts[1] * 100 + parts[2]);
     }
 
-    /// Whether it leads with neither a lease guard nor a watchdog.
+    /// Whether the member is the leader and has neither a lease guard nor a watchdog.
     boolean isUnfenced() {
         return own("unfenced") != null;
     }
 
-    /// What long work it is at; null for none.
+    /// The running long task; null for none.
     @Nullable String task() {
         return own("task");
     }
 
-    /// The same with how far it is; null for none.
+    /// The running long task with its progress; null for none.
     public @Nullable String work() {
         String detail = own("task_detail");
         return task() == null || detail == null ? task() : task() + ", " + detail;
     }
 
-    /// What it can't mend by itself; null when there is nothing.
+    /// The member's alarm; null for none.
     public @Nullable String alarm() {
         return own("alarm");
     }
@@ -155,8 +155,8 @@ public record MemberFacts(
         return Boolean.TRUE.equals(document.get(key));
     }
 
-    /// Whether it streams WAL to this member. Members that don't publish that they stream, as those
-    /// of Patroni before 3.1, are known to by whom they stream from.
+    /// Whether this member streams WAL to the other. Patroni before 3.1 does not publish its
+    /// replication state, so it is taken from the sender.
     boolean sendsTo(MemberStatus other) {
         return document.get("replication") instanceof List<?> senders
                 && senders.stream()
@@ -168,12 +168,12 @@ public record MemberFacts(
                                                 .equals(sender.get("application_name")));
     }
 
-    /// What it says of its PostgreSQL; empty when it says nothing.
+    /// The reported PostgreSQL state; empty if there is none.
     public String state() {
         return Objects.toString(document.get("state"), "");
     }
 
-    /// How far its WAL reaches: a primary's end, or what a standby has received.
+    /// The current WAL position of a primary, or the received position of a standby.
     public Lsn position() {
         Object at =
                 document.get("xlog") instanceof Map<?, ?> xlog
@@ -182,7 +182,7 @@ public record MemberFacts(
         return at instanceof Number n ? Lsn.of(n.longValue()) : Lsn.ZERO;
     }
 
-    /// How much of the WAL a standby has applied.
+    /// The replay position of a standby.
     public Lsn replayed() {
         return document.get("xlog") instanceof Map<?, ?> xlog
                         && xlog.get("replayed_location") instanceof Number n

@@ -3,6 +3,8 @@ package io.tamada.client.internal;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RestartOptions;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Lsn;
@@ -17,21 +19,21 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Restart and reload of members. The messages are those of `patronictl`.
+/// Restart, reload and version query of members. The messages are those of `patronictl`.
 public record MemberOperations(ClusterAccess access) {
 
     private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
 
-    /// What a restart may take beyond the timeout of its start: a checkpoint, the shutdown, handing
-    /// over synchronous replication.
+    /// The time that a restart may need in addition to the startup timeout: for the checkpoint, the
+    /// shutdown and replacing a synchronous standby.
     private static final Duration SLACK = Duration.ofMinutes(10);
 
-    /// After this a standby is restarted although it has not caught up.
+    /// After this time a standby is restarted even if it has not caught up.
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
 
     /// A validated restart.
     ///
-    /// @param timeout for the answer
+    /// @param timeout the response timeout
     public record RestartRequest(Map<String, Object> body, Duration timeout) {}
 
     static void requireVersion(@Nullable String version) {
@@ -44,7 +46,7 @@ public record MemberOperations(ClusterAccess access) {
     /// @param startTimeout as in `30` or `5min`; null for `primary_start_timeout`
     public RestartRequest request(RestartOptions options, @Nullable String startTimeout) {
         requireVersion(options.olderThan());
-        ClusterSettings settings = access.dcs().look().settings();
+        ClusterSettings settings = access.dcs().read().settings();
         Map<String, Object> body = new LinkedHashMap<>();
         if (options.pendingOnly()) {
             body.put("restart_pending", true);
@@ -87,16 +89,16 @@ public record MemberOperations(ClusterAccess access) {
         };
     }
 
-    /// Restarts members in place, and stops at one that does not come back: what keeps it from
-    /// starting may keep the others from it too.
-    public Outcome restartInOrder(List<RestartOrder> turns, RestartRequest request) {
+    /// Restarts members in place. Stops at the first one that fails to start, because the cause may
+    /// affect the others too.
+    public Outcome restartInOrder(List<RestartOrder> entries, RestartRequest request) {
         Outcome outcome = Outcome.DONE;
-        List<RestartOrder> left = new ArrayList<>(turns);
+        List<RestartOrder> left = new ArrayList<>(entries);
         while (!left.isEmpty()) {
-            RestartOrder turn = left.removeFirst();
-            MemberStatus member = turn.member();
-            if (turn.informant() != null) {
-                awaitReplay(member, access.facts(turn.informant()).position());
+            RestartOrder entry = left.removeFirst();
+            MemberStatus member = entry.member();
+            if (entry.restartedPrimary() != null) {
+                awaitReplay(member, access.facts(entry.restartedPrimary()).position());
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
@@ -104,7 +106,7 @@ public record MemberOperations(ClusterAccess access) {
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
                 access.progress()
                         .warning(
-                                "PostgreSQL of %s did not come back. Not restarted: %s"
+                                "PostgreSQL on %s did not start again. Not restarted: %s"
                                         .formatted(
                                                 member.name(),
                                                 ClusterAccess.names(
@@ -163,13 +165,35 @@ public record MemberOperations(ClusterAccess access) {
         };
     }
 
+    /// The agent and PostgreSQL versions of a member, or the reason why they are unknown.
+    public String versions(MemberStatus member) {
+        RestReply reply = access.api().get(member, null);
+        if (!(reply instanceof RestReply.Answered(_, String body))) {
+            return "failed to get version: " + reply.details();
+        }
+        try {
+            Map<String, @Nullable Object> status = Json.parseObject(body);
+            Object agent = status.get("patroni") instanceof Map<?, ?> m ? m.get("version") : null;
+            if (agent == null) {
+                return "failed to get version: " + reply.details();
+            }
+            return "Patroni "
+                    + agent
+                    + (status.get("server_version") instanceof Number n
+                            ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
+                            : "");
+        } catch (JsonException e) {
+            return "failed to get version: " + e.getMessage();
+        }
+    }
+
     static OperationResult failed(String action, MemberStatus member, RestReply reply) {
         String details =
                 reply instanceof RestReply.Answered(int status, String body)
                         ? "status code=%d, (%s)".formatted(status, body)
                         : "(" + reply.details() + ")";
         return new OperationResult(
-                reply instanceof RestReply.Silent ? Outcome.UNKNOWN : Outcome.REFUSED,
+                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
                 "Failed: %s for member %s, %s".formatted(action, member.name(), details));
     }
 }

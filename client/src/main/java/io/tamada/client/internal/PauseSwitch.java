@@ -17,16 +17,16 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
     private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /// @param wait until the members have noticed
-    public OperationResult turn(boolean wait) {
-        GroupView before = access.dcs().look();
+    /// @param wait whether to wait until the members have applied the change
+    public OperationResult apply(boolean wait) {
+        GroupView before = access.dcs().read();
         if (before.settings().paused() == on) {
             throw new InvalidRequest(on ? "Cluster is already paused" : "Cluster is not paused");
         }
         if (!on && before.leaderName() == null) {
             access.progress()
                     .warning(
-                            "nobody leads, so another member takes over now; stop any former primary that still runs without its agent");
+                            "the cluster has no leader, so a member will be promoted now; stop any former primary that is still running without its agent");
         }
         Map<String, @Nullable Object> patch =
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
@@ -46,7 +46,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                 .warning(
                                         "Member %s is not accessible: %s"
                                                 .formatted(member.name(), problem));
-                case RestReply.Silent(String problem) ->
+                case RestReply.NoResponse(String problem) ->
                         access.progress()
                                 .warning(
                                         "Member %s is not accessible: %s"
@@ -65,8 +65,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         return on ? "pause" : "resume";
     }
 
-    /// Looks until each member that was there before has the new state in its key. A member whose
-    /// key did not change at all is taken for gone.
+    /// Polls until every member has published the new state. A member whose key does not change at
+    /// all is considered down.
     private OperationResult awaitMembers(GroupView before) {
         access.progress()
                 .step(
@@ -79,7 +79,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         List<String> behind = List.of();
         long loopWait = before.settings().timings().loopWait().toSeconds();
         for (long i = 0; i <= loopWait; i++) {
-            GroupView now = access.dcs().look();
+            GroupView now = access.dcs().read();
             waitedFor.keySet().removeIf(name -> now.view().member(name) == null);
             if (waitedFor.values().stream().allMatch(old -> hasNoticed(now, old))) {
                 return done();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 public interface Pauses {
 
     /// @param woken a permit ends the wait early
-    /// @return false when there is to be no further poll
+    /// @return false if polling must stop
     boolean pause(Duration length, Semaphore woken);
 
     default boolean pause(Duration length) {

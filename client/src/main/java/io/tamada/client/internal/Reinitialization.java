@@ -22,11 +22,11 @@ public record Reinitialization(ClusterAccess access) {
     /// A day.
     private static final int POLLS_MAX = 43_200;
 
-    /// The work may begin a moment after the request: a member that still looks untouched counts as
-    /// finished only after so many polls.
+    /// The task may start shortly after the request, so a member that still appears unchanged is
+    /// considered finished only after this many polls.
     private static final int POLLS_BEFORE_START_MAX = 5;
 
-    /// @param force cancel what the member is doing
+    /// @param force cancels the member's running task
     public OperationResult begin(MemberStatus member, boolean force, boolean fromLeader) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("force", force);
@@ -38,7 +38,7 @@ public record Reinitialization(ClusterAccess access) {
                 : MemberOperations.failed("reinitialize", member, reply);
     }
 
-    /// Whether it was refused because the member is at another task.
+    /// Whether the request was refused because another task is running.
     public static boolean isBusy(OperationResult result) {
         return result.message().endsWith(" already in progress)");
     }
@@ -76,7 +76,7 @@ public record Reinitialization(ClusterAccess access) {
                 access.progress()
                         .waiting(
                                 String.join("; ", works)
-                                        + " (leaving with Ctrl-C does not stop it)");
+                                        + " (Ctrl-C does not cancel the operation)");
             }
         }
         access.progress().waiting("");
@@ -84,10 +84,10 @@ public record Reinitialization(ClusterAccess access) {
                 ? worst
                 : new OperationResult(
                         Outcome.UNKNOWN,
-                        "Reinitialize goes on for " + ClusterAccess.names(waiting));
+                        "Reinitialize is still in progress on: " + ClusterAccess.names(waiting));
     }
 
-    /// A member that could not clone runs again too, with its old data.
+    /// A member whose clone failed also returns to running, with its old data.
     private static OperationResult end(MemberFacts facts) {
         String alarm = facts.alarm();
         return alarm != null && alarm.startsWith(Alarm.NOT_COPIED)

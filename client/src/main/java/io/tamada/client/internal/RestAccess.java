@@ -2,12 +2,12 @@ package io.tamada.client.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/// How the tool identifies itself to members, and how it makes sure of them.
+/// The credentials and TLS settings for requests to members.
 ///
 /// @param credentials `user:password` for basic authentication
-/// @param insecure without a client certificate nothing is verified; with one the chain is, the
-///   host name is not
-/// @param cacert a PEM file of authorities; null for those of the platform
+/// @param insecure disables verification; with a client certificate, the chain is still verified
+///   but the host name is not
+/// @param cacert a PEM file with CA certificates; null for the platform's trust store
 /// @param certfile a PEM file with the client's certificate, and its key unless `keyfile` is given
 public record RestAccess(
         @Nullable String credentials,
@@ -17,7 +17,7 @@ public record RestAccess(
         @Nullable String keyfile,
         @Nullable String keyfilePassword) {
 
-    /// Shows no secret.
+    /// Omits the secrets.
     @Override
     public String toString() {
         return "RestAccess[insecure="

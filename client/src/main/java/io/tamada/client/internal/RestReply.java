@@ -1,11 +1,11 @@
 package io.tamada.client.internal;
 
-/// What came of a request to a member.
+/// The result of a request to a member.
 public sealed interface RestReply {
 
-    /// The member answered.
+    /// The member responded.
     ///
-    /// @param body without surrounding blanks
+    /// @param body without leading and trailing whitespace
     record Answered(int status, String body) implements RestReply {
 
         public boolean isSuccess() {
@@ -16,20 +16,20 @@ public sealed interface RestReply {
     /// The request never reached the member: nothing was done.
     record Unreachable(String problem) implements RestReply {}
 
-    /// The request was sent and no answer came: it may be done, or be under way.
-    record Silent(String problem) implements RestReply {}
+    /// The request was sent but no response arrived: it may be completed or in progress.
+    record NoResponse(String problem) implements RestReply {}
 
-    /// The HTTP status; 0 without an answer.
+    /// The HTTP status; 0 without a response.
     default int statusOrZero() {
         return this instanceof Answered answered ? answered.status() : 0;
     }
 
-    /// What an operator is told of anything but success.
+    /// The description of a failure for the operator.
     default String details() {
         return switch (this) {
             case Answered(int status, String body) -> status + ", " + body;
             case Unreachable(String problem) -> problem;
-            case Silent(String problem) -> problem;
+            case NoResponse(String problem) -> problem;
         };
     }
 }

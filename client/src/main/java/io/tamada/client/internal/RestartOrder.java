@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// In which order members restart. A standby must not have less than its primary of some things: so
-/// standbys get more of them first, and less of them last.
+/// One position in the restart order. Some parameters must not be lower on a standby than on its
+/// primary, so standbys restart first when one is raised and last when one is lowered.
 ///
-/// @param member a standby that gets more of one thing and less of another has two turns
-/// @param informant the restarted primary from whose WAL it has to have heard before that less is
-///   needed now; null when it needn't
-public record RestartOrder(MemberStatus member, @Nullable MemberStatus informant) {
+/// @param member a standby restarts twice if one parameter is raised and another is lowered
+/// @param restartedPrimary the primary whose WAL record of the lowered value the standby must
+///   replay first; null if there is nothing to wait for
+public record RestartOrder(MemberStatus member, @Nullable MemberStatus restartedPrimary) {
 
     private static final Set<String> SHARED =
             Stream.of(SharedParameter.values())
@@ -27,29 +27,29 @@ public record RestartOrder(MemberStatus member, @Nullable MemberStatus informant
                     .map(SharedParameter::parameter)
                     .collect(Collectors.toUnmodifiableSet());
 
-    /// The turns of members that follow the same primary, or are it.
+    /// The restart order for a primary and its standbys.
     public static List<RestartOrder> of(List<MemberStatus> chosen) {
         boolean raises = raises(chosen);
         boolean lowers = lowers(chosen);
         List<MemberStatus> primaries = chosen.stream().filter(MemberStatus::isPrimary).toList();
         List<MemberStatus> standbys = chosen.stream().filter(m -> !m.isPrimary()).toList();
         if (primaries.isEmpty() || standbys.isEmpty() || !(raises || lowers)) {
-            return turns(chosen, null);
+            return entries(chosen, null);
         }
         List<RestartOrder> order = new ArrayList<>();
         if (raises) {
-            order.addAll(turns(standbys, null));
+            order.addAll(entries(standbys, null));
         }
-        order.addAll(turns(primaries, null));
+        order.addAll(entries(primaries, null));
         if (lowers) {
-            order.addAll(turns(standbys, primaries.getLast()));
+            order.addAll(entries(standbys, primaries.getLast()));
         }
         return order;
     }
 
-    private static List<RestartOrder> turns(
-            List<MemberStatus> members, @Nullable MemberStatus informant) {
-        return members.stream().map(m -> new RestartOrder(m, informant)).toList();
+    private static List<RestartOrder> entries(
+            List<MemberStatus> members, @Nullable MemberStatus restartedPrimary) {
+        return members.stream().map(m -> new RestartOrder(m, restartedPrimary)).toList();
     }
 
     static boolean raises(List<MemberStatus> members) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Decides the steps of a rolling restart. Pure.
+/// Computes the steps of a rolling restart.
 ///
 /// A standby must not have a lower value than its primary for some parameters. So standbys go first
 /// when one is raised. When one is lowered the leader goes first and in place, because a promoted
@@ -15,7 +15,7 @@ import java.util.List;
 /// @param needed the members that have to restart
 record RollingPlan(GroupView view, List<MemberStatus> needed) {
 
-    /// @throws InvalidRequest when the cluster is not fit for it
+    /// @throws InvalidRequest if the cluster is not healthy enough for a rolling restart
     List<RestartStep> steps() {
         MemberStatus leader = view.leader();
         if (leader == null) {

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Carries out a [RollingPlan]. It keeps no state: what is left to do follows from the members.
+/// Executes a [RollingPlan]. It keeps no state: the remaining steps are derived from the members.
 public record RollingRestart(ClusterAccess access, RollingRestartOptions options) {
 
     private static final Duration POLL = Duration.ofMillis(250);
@@ -25,7 +25,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// @throws InvalidRequest when it would be refused
     public List<RestartStep> plan() {
         MemberOperations.requireVersion(options.olderThan());
-        GroupView view = access.dcs().look();
+        GroupView view = access.dcs().read();
         List<MemberStatus> needed = new ArrayList<>();
         for (MemberFacts facts : access.facts(view.members())) {
             if (!facts.answered()) {
@@ -70,7 +70,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
             if (result.outcome() != Outcome.DONE) {
                 return new OperationResult(
                         result.outcome().worse(Outcome.REFUSED),
-                        "Rolling restart stopped at %s: %s. Repair that and run it again to continue"
+                        "Rolling restart stopped at %s: %s. Fix the cause and run it again to continue"
                                 .formatted(step.member(), result.message()));
             }
         }
@@ -80,7 +80,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     }
 
     private OperationResult take(RestartStep step) {
-        GroupView view = access.dcs().look();
+        GroupView view = access.dcs().read();
         MemberStatus member = view.view().member(MemberName.of(step.member()));
         if (member == null
                 || view.isLeader(member) == (step.action() == RestartStep.Action.RESTART_STANDBY)) {
@@ -98,15 +98,15 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         boolean back = step.action() == RestartStep.Action.RESTART_LEADER || awaitCaughtUp(member);
         return back && awaitPublished(member)
                 ? result
-                : refused("it did not come back within " + options.timeout().toSeconds() + " s");
+                : refused("it did not recover within " + options.timeout().toSeconds() + " s");
     }
 
     private OperationResult restartStandby(MemberStatus member) {
         if (!awaitCaughtUp(member)) {
-            return refused("it does not catch up with the leader");
+            return refused("it did not catch up with the leader");
         }
         try {
-            new RollingPlan(access.dcs().look(), List.of(member)).requireReplacement(member);
+            new RollingPlan(access.dcs().read(), List.of(member)).requireReplacement(member);
         } catch (InvalidRequest e) {
             return refused(String.valueOf(e.getMessage()));
         }
@@ -121,7 +121,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// A standby that has just restarted takes a moment to be a synchronous one again.
     private OperationResult switchover() {
         SwitchoverRequest request = SwitchoverRequest.toBest();
-        Supplier<LeaderChange> change = () -> new LeaderChange(access, access.dcs().look());
+        Supplier<LeaderChange> change = () -> new LeaderChange(access, access.dcs().read());
         boolean _ =
                 access.await(
                         "Waiting for a candidate",
@@ -131,9 +131,10 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         return change.get().switchover(request);
     }
 
-    /// Until it has the WAL that the leader has now. A delayed standby need not have replayed it.
+    /// Waits until the standby has the leader's current WAL. A delayed standby need not have
+    /// replayed it.
     private boolean awaitCaughtUp(MemberStatus standby) {
-        MemberStatus leader = access.dcs().look().leader();
+        MemberStatus leader = access.dcs().read().leader();
         Lsn end = leader == null ? Lsn.ZERO : access.facts(leader).position();
         return access.await(
                 "Waiting until " + standby.name() + " streams and has caught up",
@@ -162,7 +163,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                 options.timeout(),
                 POLL,
                 () -> {
-                    GroupView view = access.dcs().look();
+                    GroupView view = access.dcs().read();
                     MemberStatus now = view.view().member(member.name());
                     return now != null
                             && now.isRunning()

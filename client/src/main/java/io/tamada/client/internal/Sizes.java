@@ -2,7 +2,7 @@ package io.tamada.client.internal;
 
 import java.util.Locale;
 
-/// Amounts of data for people.
+/// Formats byte counts.
 public final class Sizes {
 
     private static final String[] UNITS = {"bytes", "kB", "MB", "GB", "TB", "PB", "EB"};

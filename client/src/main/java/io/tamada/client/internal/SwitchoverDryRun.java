@@ -12,29 +12,28 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A switchover in thought: each condition that the leader will look at, and how it stands now.
-/// Pure.
+/// Evaluates each precondition that the leader checks for a switchover.
 ///
-/// @param leader what the leader says
-/// @param others what the possible successors say
-/// @param candidate the one that was asked for; null for the best
-/// @param storeTakes how long a read of the store takes
+/// @param leader the status of the leader
+/// @param others the status of the possible candidates
+/// @param candidate the requested candidate; null for the best
+/// @param dcsLatency the DCS read latency
 record SwitchoverDryRun(
         GroupView view,
         MemberFacts leader,
         List<MemberFacts> others,
         @Nullable MemberName candidate,
-        Duration storeTakes) {
+        Duration dcsLatency) {
 
-    /// What a switchover takes when nothing has to be waited for, as docs/benchmarks.md has it.
-    private static final Duration TAMADA_TAKES = Duration.ofMillis(350);
+    /// The write downtime of a switchover without lag; see docs/benchmarks.md.
+    private static final Duration TAMADA_GAP = Duration.ofMillis(350);
 
-    private static final Duration PATRONI_TAKES = Duration.ofMillis(2400);
+    private static final Duration PATRONI_GAP = Duration.ofMillis(2400);
 
-    /// Writes to the store one after the other, while nobody leads.
+    /// The number of sequential DCS writes while there is no leader.
     private static final int STORE_WRITES = 3;
 
-    /// What standbys usually receive in a second.
+    /// A typical replication throughput.
     private static final long BYTES_PER_SECOND = 50L << 20;
 
     SwitchoverCheck result() {
@@ -51,7 +50,7 @@ record SwitchoverDryRun(
                             ? verdict
                             : Verdict.warning(
                                     verdict.about(),
-                                    "it is passed over: " + verdict.says(),
+                                    "not eligible: " + verdict.says(),
                                     verdict.advice()));
         }
         Optional<MemberFacts> best =
@@ -61,7 +60,9 @@ record SwitchoverDryRun(
                                         .thenComparingInt(
                                                 f -> f.member().tags().failoverPriority()));
         if (best.isEmpty() && candidate == null) {
-            found.add(Verdict.problem("cluster", "nobody is fit to take over", "tamadactl doctor"));
+            found.add(
+                    Verdict.problem(
+                            "cluster", "there is no eligible candidate", "tamadactl doctor"));
         }
         return new SwitchoverCheck(
                 found,
@@ -76,17 +77,21 @@ record SwitchoverDryRun(
             found.add(
                     Verdict.problem(
                             name,
-                            "the leader can't be asked: " + leader.problem(),
-                            "see whether its agent runs"));
+                            "the leader is unreachable: " + leader.problem(),
+                            "check that its agent is running"));
         } else if (leader.task() != null) {
             found.add(
                     Verdict.problem(
-                            name, "it is busy: " + leader.task(), "wait until that is done"));
+                            name,
+                            "a task is running: " + leader.task(),
+                            "wait until the task has finished"));
         }
         if (view.settings().paused() && candidate == null) {
             found.add(
                     Verdict.problem(
-                            name, "the cluster is paused", "name a --candidate, or resume"));
+                            name,
+                            "the cluster is paused",
+                            "specify --candidate, or resume the cluster"));
         }
         if (view.view().failover() != null) {
             found.add(
@@ -96,49 +101,51 @@ record SwitchoverDryRun(
                             "tamadactl flush CLUSTER switchover"));
         }
         if (found.size() == before) {
-            found.add(Verdict.ok(name, "it leads, and is at no other work"));
+            found.add(Verdict.ok(name, "is the leader and has no running task"));
         }
     }
 
-    /// Whether this one may take over: the first reason why not.
+    /// Checks a candidate, and returns the first reason why it is not eligible.
     private Verdict successor(MemberFacts facts) {
         MemberStatus m = facts.member();
         String name = facts.name();
         long lag = Math.max(0, end().minus(facts.position()));
         long allowed = view.settings().maximumLagOnFailover();
         if (!facts.answered()) {
-            return Verdict.problem(name, facts.problem() + "", "see whether its agent runs");
+            return Verdict.problem(name, facts.problem() + "", "check that its agent is running");
         }
         if (m.tags().noFailover()) {
-            return Verdict.problem(name, "it is tagged nofailover", "");
+            return Verdict.problem(name, "tagged nofailover", "");
         }
         if (facts.flag("watchdog_failed")) {
             return Verdict.problem(
                     name,
-                    "it can't lead: no usable watchdog or storage, or its data has diverged",
-                    "see what its log says");
+                    "cannot be promoted: the watchdog or the storage is unusable, or its data has diverged",
+                    "check its log");
         }
         if (view.settings().replication().isSynchronous()
                 && view.view().sync().value().isActive()
                 && !view.view().sync().value().lists(m.name())) {
-            return Verdict.problem(name, "no commit waits for it: it may lack some", "");
+            return Verdict.problem(
+                    name, "not a synchronous standby, so it may lack committed transactions", "");
         }
         if (!"streaming".equals(m.replicationState()) && !leader.sendsTo(m)) {
-            return Verdict.problem(name, "it does not stream", "tamadactl doctor");
+            return Verdict.problem(name, "not streaming", "tamadactl doctor");
         }
         if (leader.member().timeline() != null
                 && !leader.member().timeline().equals(m.timeline())) {
-            return Verdict.problem(name, "it is on timeline " + m.timeline(), "");
+            return Verdict.problem(
+                    name, "on a different timeline than the leader: " + m.timeline(), "");
         }
         return lag > allowed
                 ? Verdict.problem(
                         name,
-                        "it is %s behind, allowed are %s"
+                        "replication lag is %s, the maximum is %s"
                                 .formatted(Sizes.text(lag), Sizes.text(allowed)),
                         "wait until it has caught up")
                 : Verdict.ok(
                         name,
-                        "it streams, %s behind, allowed are %s"
+                        "streaming; replication lag is %s, the maximum is %s"
                                 .formatted(Sizes.text(lag), Sizes.text(allowed)));
     }
 
@@ -148,8 +155,8 @@ record SwitchoverDryRun(
 
     private Duration gap(MemberFacts successor) {
         long lag = Math.max(0, end().minus(successor.position()));
-        return (leader.isTamada() ? TAMADA_TAKES : PATRONI_TAKES)
-                .plus(storeTakes.multipliedBy(STORE_WRITES))
+        return (leader.isTamada() ? TAMADA_GAP : PATRONI_GAP)
+                .plus(dcsLatency.multipliedBy(STORE_WRITES))
                 .plusMillis(lag * 1000 / BYTES_PER_SECOND);
     }
 }

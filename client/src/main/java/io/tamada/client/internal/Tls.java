@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The TLS side of [RestAccess].
+/// Builds the TLS context for a [RestAccess].
 final class Tls {
 
     private Tls() {}
@@ -24,7 +24,7 @@ final class Tls {
         try {
             return TlsManagers.context(keys(access), trust(access));
         } catch (FileSystemException e) {
-            throw problem("can't read " + e);
+            throw problem("cannot read " + e);
         } catch (IOException e) {
             throw problem(String.valueOf(e.getMessage()));
         }
@@ -32,7 +32,7 @@ final class Tls {
 
     private static ClientException problem(String what) {
         return new ClientException(
-                "TLS can't be set up (%s); see ctl.cacert, ctl.certfile, ctl.keyfile, ctl.keyfile_password"
+                "Could not set up TLS (%s); check ctl.cacert, ctl.certfile, ctl.keyfile and ctl.keyfile_password"
                         .formatted(what));
     }
 
@@ -46,8 +46,8 @@ final class Tls {
                 Path.of(certfile), Path.of(keyfile), access.keyfilePassword());
     }
 
-    /// The authorities are read when a handshake needs them: reading the platform's takes a tenth
-    /// of a second, and most clusters are asked over plain HTTP.
+    /// The CA certificates are loaded at the first handshake: loading the platform's takes about
+    /// 100 ms, and most clusters use plain HTTP.
     private static TrustManager trust(RestAccess access) {
         X509ExtendedTrustManager full = new LateTrust(access.cacert());
         return access.insecure()
@@ -55,7 +55,7 @@ final class Tls {
                 : full;
     }
 
-    /// Full verification, with authorities that are read at the first handshake.
+    /// Full verification, with CA certificates that are loaded at the first handshake.
     private static final class LateTrust extends X509ExtendedTrustManager {
         private final @Nullable String cacert;
         private volatile @Nullable X509ExtendedTrustManager real;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who replicates from whom, as a tree read from top to bottom. Pure.
+/// The replication tree, in top-down order.
 public final class Topology {
 
     /// @param depth 0 for the leader
@@ -42,8 +42,8 @@ public final class Topology {
         } else {
             tree.placeBelow(null, 1);
         }
-        // Members that replicate from one another in a ring hang under the root, so that nobody is
-        // left out.
+        // Members that replicate from each other in a cycle are placed under the root, so that all
+        // are listed.
         for (MemberStatus member : view.members()) {
             if (!tree.placed.contains(member.name())) {
                 tree.place(member, 1);

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens connections to the cluster's current primary, and waits for a new one during a failover.
 ///
-/// Put a connection pool in front of it: the pool discards connections that a failover broke, and
-/// makes new ones here. Set the driver's `socketTimeout`, or a statement on a lost host waits for
-/// TCP to give up.
+/// Use it behind a connection pool, which discards the connections that a failover broke and opens
+/// new ones. Set the driver's `socketTimeout`; otherwise a statement on a failed host blocks until
+/// the TCP timeout.
 public final class PrimaryDataSource implements DataSource, AutoCloseable {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -40,9 +40,9 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
     private volatile int timeoutSeconds = DEFAULT_TIMEOUT_SECONDS;
     private volatile @Nullable PrintWriter logWriter;
 
-    /// @param cluster stays open when this is closed
-    /// @param driverProperties of PostgreSQL's JDBC driver, such as `user`, `password` and
-    ///   `sslmode`
+    /// @param cluster the client; closing this data source does not close it
+    /// @param driverProperties properties of the PostgreSQL JDBC driver, such as `user`, `password`
+    ///   and `sslmode`
     public PrimaryDataSource(
             ClusterClient cluster, String database, Map<String, String> driverProperties) {
         this.database = URLEncoder.encode(database, StandardCharsets.UTF_8);
@@ -56,8 +56,8 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
                         state -> address = state.leader().map(ClusterMember::address).orElse(null));
     }
 
-    /// @throws SQLException when there is no primary within [#getLoginTimeout()], or it refuses the
-    ///   login
+    /// @throws SQLException if there is no primary within [#getLoginTimeout()], or the login is
+    ///   rejected
     @Override
     public Connection getConnection() throws SQLException {
         return connect(properties);
@@ -96,13 +96,14 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
                         .formatted(
                                 seconds,
                                 last == null
-                                        ? "the DCS names no leader, or is unreachable"
+                                        ? "the cluster has no leader, or the DCS is unreachable"
                                         : last.getMessage()),
                 "08001",
                 last);
     }
 
-    /// No connection, or a server that is starting or stopping. A rejected login (08004) is final.
+    /// A connection failure, or a server that is starting or stopping. A rejected login (08004) is
+    /// not retried.
     private static boolean isTransient(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return (state.startsWith("08") && !state.equals("08004")) || state.startsWith("57P");
@@ -114,7 +115,7 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
         }
     }
 
-    /// How long to wait for a primary; 0 for the default of 60 seconds.
+    /// Sets how long to wait for a primary; 0 selects the default of 60 seconds.
     @Override
     public void setLoginTimeout(int seconds) {
         timeoutSeconds = seconds > 0 ? seconds : DEFAULT_TIMEOUT_SECONDS;

@@ -124,7 +124,7 @@ class HttpMemberApiTest {
     @Test
     void aConnectionThatEndsWithoutAnAnswerLeavesTheResultUnknown() throws IOException {
         try (RawServer server = new RawServer("")) {
-            assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.Silent.class);
+            assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.NoResponse.class);
         }
     }
 
@@ -136,7 +136,7 @@ class HttpMemberApiTest {
                     .isEqualTo(new RestReply.Answered(200, "well"));
         }
         try (RawServer server = new RawServer("", well)) {
-            assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.Silent.class);
+            assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.NoResponse.class);
         }
     }
 
@@ -145,8 +145,8 @@ class HttpMemberApiTest {
         try (RawServer server = new RawServer("silence")) {
             assertThat(call(PLAIN, server.url(), Duration.ofSeconds(3)))
                     .isInstanceOfSatisfying(
-                            RestReply.Silent.class,
-                            s -> assertThat(s.problem()).contains("pg0 did not answer within"));
+                            RestReply.NoResponse.class,
+                            s -> assertThat(s.problem()).contains("pg0 did not respond within"));
         }
     }
 
@@ -165,7 +165,7 @@ class HttpMemberApiTest {
     @Test
     void aMemberWithoutAnAddressIsUnreachable() {
         assertThat(call(PLAIN, null, LONG))
-                .isEqualTo(new RestReply.Unreachable("pg0 publishes no REST address"));
+                .isEqualTo(new RestReply.Unreachable("pg0 has not published a REST API address"));
     }
 
     private static HttpsServer secure(SSLContext context, boolean clientsNeedCertificates)

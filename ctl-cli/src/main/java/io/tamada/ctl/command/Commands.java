@@ -1,7 +1,6 @@
 package io.tamada.ctl.command;
 
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.chaos.ChaosCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The commands there are.
+/// The registry of subcommands.
 public final class Commands {
 
     private static final Map<String, Function<Ctl, Object>> ALL = new TreeMap<>();
@@ -48,8 +47,8 @@ public final class Commands {
 
     private Commands() {}
 
-    /// Adds the commands that the arguments can mean: those that they name, or all when they name
-    /// none. Reading the description of every command takes longer than most commands do.
+    /// Adds the commands that the arguments name, or all if they name none. Building the model of
+    /// every command takes longer than running most of them.
     public static void addTo(CommandLine line, Ctl ctl, String... arguments) {
         List<String> named = Arrays.stream(arguments).filter(ALL::containsKey).distinct().toList();
         boolean needsAll = named.isEmpty() || named.contains("completion");

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "completion",
-        description = "Prints a script that completes commands and options in a shell.",
+        description = "Prints a shell completion script.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  source <(tamadactl completion bash)",
@@ -21,13 +21,13 @@ import picocli.CommandLine.Spec;
         })
 final class CompletionCommand extends CtlCommand {
 
-    /// Shells there are scripts for.
+    /// The supported shells.
     enum Shell {
         BASH,
         ZSH,
         FISH;
 
-        /// As it is typed.
+        /// The name on the command line.
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -49,7 +49,7 @@ final class CompletionCommand extends CtlCommand {
         console()
                 .print(
                         switch (shell) {
-                            // The bash script notices zsh and loads zsh's emulation.
+                            // The bash script detects zsh and enables its bash emulation.
                             case BASH, ZSH -> AutoComplete.bash(spec.root().name(), root);
                             case FISH -> FishCompletion.script(root);
                         });

@@ -1,11 +1,11 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.ClientException;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.output.YamlText;
-import io.tamada.ctl.terminal.Programs;
+import io.tamada.ctl.terminal.Executables;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,13 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Lets the operator change a configuration with their own editor.
+/// Opens a configuration in the user's editor.
 record ConfigEditor(Ctl ctl) {
 
-    private static final List<String> USUAL = List.of("editor", "vi");
+    private static final List<String> DEFAULTS = List.of("editor", "vi");
 
-    /// @throws CtlError when there is no editor, when it fails, and when its result is not a
-    ///   mapping; the text is kept then
+    /// @throws CtlError if there is no editor, if it fails, or if the result is not a mapping; in
+    ///   the last case the file is kept
     ConfigDocument edit(String cluster, ConfigDocument before) {
         String editor = editor();
         Path file;
@@ -28,7 +28,7 @@ record ConfigEditor(Ctl ctl) {
             Files.writeString(file, YamlText.of(before.root()));
         } catch (IOException e) {
             throw new CtlError(
-                    "No temporary file can be written for the editor: " + e.getMessage());
+                    "Could not create a temporary file for the editor: " + e.getMessage());
         }
         run(editor, file);
         ConfigDocument after;
@@ -36,7 +36,7 @@ record ConfigEditor(Ctl ctl) {
             after = YamlText.parseMapping(ConfigSource.text(file), file.toString());
         } catch (ClientException e) {
             throw new CtlError(
-                    "%s. Nothing was changed; your text is kept: correct it and give it with --replace %s"
+                    "%s. Nothing was changed. Your edits were saved; correct them and apply them with --replace %s"
                             .formatted(e.getMessage(), file));
         }
         delete(file);
@@ -44,11 +44,11 @@ record ConfigEditor(Ctl ctl) {
     }
 
     private String editor() {
-        String chosen = ctl.world().environment().getOrDefault("EDITOR", "");
+        String chosen = ctl.host().environment().getOrDefault("EDITOR", "");
         if (!chosen.isBlank()) {
             return chosen;
         }
-        return Programs.firstOf(USUAL, ctl.world().environment())
+        return Executables.firstOf(DEFAULTS, ctl.host().environment())
                 .orElseThrow(() ->
                         new CtlError(
                                 "No editor found: set EDITOR, or change single values with -s KEY=VALUE"));
@@ -57,8 +57,8 @@ record ConfigEditor(Ctl ctl) {
     private static void run(String editor, Path file) {
         int code;
         try {
-            // Through a shell, since $EDITOR may have arguments; the file's name is passed, not
-            // pasted.
+            // Use a shell because $EDITOR may contain arguments. The file name is passed as an
+            // argument, not interpolated.
             code =
                     new ProcessBuilder(
                                     "/bin/sh",
@@ -71,7 +71,7 @@ record ConfigEditor(Ctl ctl) {
                             .waitFor();
         } catch (IOException e) {
             delete(file);
-            throw new CtlError("The editor can't be started: " + e.getMessage());
+            throw new CtlError("Could not start the editor: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CtlError.Aborted();

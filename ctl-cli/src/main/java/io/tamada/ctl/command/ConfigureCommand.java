@@ -1,9 +1,9 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "configure",
-        description = "Writes a configuration file for this tool: which store, which cluster.",
+        description =
+                "Creates a configuration file for tamadactl with the DCS address and the cluster name.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl configure",
@@ -30,28 +31,25 @@ final class ConfigureCommand extends CtlCommand {
     @Option(
             names = {"-c", "--config-file"},
             paramLabel = "PATH",
-            description = "The file; default: asked for.")
+            description = "File to write. Prompted for if omitted.")
     private @Nullable String file;
 
     @Option(
             names = {"-d", "--dcs"},
             paramLabel = "URL",
-            description = "The store, as [scheme://][host][:port]; default: asked for.")
+            description = "DCS address, as [scheme://][host][:port]. Prompted for if omitted.")
     private @Nullable String store;
 
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "PATH",
-            description = "Where the store keeps clusters; default: asked for.")
+            description = "DCS namespace. Prompted for if omitted.")
     private @Nullable String namespace;
 
-    @Option(
-            names = "--scope",
-            paramLabel = "CLUSTER",
-            description = "The cluster that is meant where none is named.")
+    @Option(names = "--scope", paramLabel = "CLUSTER", description = "Default cluster name.")
     private @Nullable String scope;
 
-    @Option(names = "--force", description = "Ask nothing; replace a file that is there.")
+    @Option(names = "--force", description = "Do not prompt; overwrite an existing file.")
     private boolean force;
 
     ConfigureCommand(Ctl ctl) {
@@ -60,7 +58,7 @@ final class ConfigureCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        String usual = ctl.world().home().resolve(".config/tamada/tamadactl.yaml").toString();
+        String usual = ctl.host().home().resolve(".config/tamada/tamadactl.yaml").toString();
         Path target = Path.of(chosen(file, "Configuration file", usual));
         String url = chosen(store, "DCS connect url", null);
         String path = chosen(namespace, "Namespace", NAMESPACE);
@@ -79,28 +77,28 @@ final class ConfigureCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private String chosen(@Nullable String given, String question, @Nullable String byDefault) {
+    private String chosen(@Nullable String given, String question, @Nullable String defaultValue) {
         if (given != null) {
             return given;
         }
         if (!force) {
-            return ctl.dialogue().ask(question, byDefault);
+            return ctl.dialogue().ask(question, defaultValue);
         }
-        if (byDefault == null) {
-            throw new CtlError("With --force the store has to be named: --dcs URL");
+        if (defaultValue == null) {
+            throw new CtlError("--force requires the DCS address: --dcs URL");
         }
-        return byDefault;
+        return defaultValue;
     }
 
     private static void write(Path file, String text) {
         try {
-            Path folder = file.toAbsolutePath().getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
+            Path directory = file.toAbsolutePath().getParent();
+            if (directory != null) {
+                Files.createDirectories(directory);
             }
             Files.write(file, List.of(text.stripTrailing()));
         } catch (IOException e) {
-            throw new CtlError("%s can't be written: %s".formatted(file, e.getMessage()));
+            throw new CtlError("Could not write %s: %s".formatted(file, e.getMessage()));
         }
     }
 }

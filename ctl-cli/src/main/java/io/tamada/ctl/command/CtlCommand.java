@@ -6,7 +6,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.terminal.Console;
 import java.util.concurrent.Callable;
 
-/// What all commands have in common.
+/// The base class of all commands.
 public abstract class CtlCommand implements Callable<Integer> {
 
     public final Ctl ctl;
@@ -15,9 +15,9 @@ public abstract class CtlCommand implements Callable<Integer> {
         this.ctl = ctl;
     }
 
-    /// Does it.
+    /// Runs the command.
     ///
-    /// @throws io.tamada.ctl.CtlError when it can't be done
+    /// @throws io.tamada.ctl.CtlError if the command fails
     protected abstract Outcome act();
 
     @Override
@@ -25,7 +25,7 @@ public abstract class CtlCommand implements Callable<Integer> {
         return code(act());
     }
 
-    /// The exit code. Commands that Patroni's tool does not have may have codes of their own.
+    /// The exit code. Commands that `patronictl` does not have may override it.
     protected int code(Outcome outcome) {
         return ctl.exitCode(outcome);
     }

@@ -1,10 +1,9 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
+import io.tamada.client.StandbySource;
+import io.tamada.client.internal.ClusterRoleChange;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "demote-cluster",
-        description = "Makes the cluster a standby of another one.",
+        description = "Demotes the cluster to a standby cluster.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl demote-cluster batman --host 10.1.0.1 --port 5432"})
 final class DemoteClusterCommand extends CtlCommand {
@@ -20,31 +19,28 @@ final class DemoteClusterCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
-    @Option(
-            names = "--host",
-            paramLabel = "HOST",
-            description = "Where the other cluster's primary is.")
+    @Option(names = "--host", paramLabel = "HOST", description = "Host of the remote primary.")
     private @Nullable String host;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "The other primary's port.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Port of the remote primary.")
     private @Nullable Integer port;
 
     @Option(
             names = "--restore-command",
             paramLabel = "COMMAND",
-            description = "Fetches WAL from an archive.")
+            description = "Command that restores WAL from an archive.")
     private @Nullable String restoreCommand;
 
     @Option(
             names = "--primary-slot-name",
             paramLabel = "SLOT",
-            description = "The slot to stream from.")
+            description = "Replication slot on the remote primary.")
     private @Nullable String slot;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     DemoteClusterCommand(Ctl ctl) {
@@ -53,20 +49,7 @@ final class DemoteClusterCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        if (host == null && port == null && restoreCommand == null) {
-            throw new CtlError("At least --host, --port or --restore-command should be specified");
-        }
-        Map<String, Object> standby = new LinkedHashMap<>();
-        put(standby, "host", host);
-        put(standby, "port", port);
-        put(standby, "primary_slot_name", slot);
-        put(standby, "restore_command", restoreCommand);
-        return new ClusterRoleChange(ctl, true, standby).make(cluster, force);
-    }
-
-    private static void put(Map<String, Object> map, String key, @Nullable Object value) {
-        if (value != null) {
-            map.put(key, value);
-        }
+        StandbySource source = new StandbySource(host, port, slot, restoreCommand);
+        return ClusterRoleDialogue.run(ctl, cluster, ClusterRoleChange.section(source), force);
     }
 }

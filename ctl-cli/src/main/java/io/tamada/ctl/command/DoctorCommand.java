@@ -2,17 +2,10 @@ package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
-import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.Examination;
-import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.HealthCheck;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.VerdictText;
-import io.tamada.ctl.terminal.Paint;
-import io.tamada.ha.model.Initialization;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.tamada.ctl.terminal.Colors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "doctor",
         description = {
-            "Looks for what is wrong with a running cluster, or soon will be, and says what to do. Changes nothing.",
-            "Ends with 0 when all is well, with 3 when there are warnings alone, with 1 when there are problems."
+            "Checks a running cluster for problems and risks, and suggests fixes. Changes nothing.",
+            "Exits with 0 if all checks pass, 3 if there are only warnings, and 1 if there are problems."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl doctor batman", "  tamadactl doctor batman --json"})
@@ -35,13 +28,13 @@ final class DoctorCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--json", description = "One list of objects, for programs.")
+    @Option(names = "--json", description = "Print the results as a JSON array.")
     private boolean json;
 
     private Verdict.Level worst = Verdict.Level.OK;
@@ -52,25 +45,7 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        ClusterDcs target = ctl.open(cluster, group);
-        Duration took = target.readTakes();
-        List<Verdict> found = new ArrayList<>();
-        for (GroupView view : target.lookAtAll()) {
-            if (view.members().isEmpty()
-                    && view.view().initialization() instanceof Initialization.Absent) {
-                throw new CtlError(
-                        "The store knows no cluster '%s': see its name and the namespace"
-                                .formatted(target.name()));
-            }
-            found.addAll(
-                    new Examination(
-                                    target.name(),
-                                    view,
-                                    MemberFacts.of(view.members(), ctl.api(), ctl.world().time()),
-                                    took,
-                                    target.ownStoreServers())
-                            .verdicts());
-        }
+        List<Verdict> found = HealthCheck.run(ctl.access(ctl.open(cluster, group)));
         found.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
         console().print(json ? VerdictText.json(found) : text(found));
         return Outcome.DONE;
@@ -79,9 +54,9 @@ final class DoctorCommand extends CtlCommand {
     private String text(List<Verdict> found) {
         long problems = found.stream().filter(Verdict::isProblem).count();
         long warnings = found.stream().filter(v -> !v.isOk()).count() - problems;
-        return VerdictText.text(found, Paint.of(ctl.world()))
+        return VerdictText.text(found, Colors.of(ctl.host()))
                 + (problems + warnings == 0
-                        ? "All is well\n"
+                        ? "All checks passed\n"
                         : "Problems: %d, warnings: %d%n".formatted(problems, warnings));
     }
 

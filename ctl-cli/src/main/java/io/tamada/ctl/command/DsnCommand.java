@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "dsn",
-        description = "Prints where a member's PostgreSQL listens, as a connection string.",
+        description = "Prints the connection string of a member's PostgreSQL server.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  psql \"$(tamadactl dsn batman) dbname=app\"",
@@ -23,7 +23,7 @@ final class DsnCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(
@@ -31,13 +31,13 @@ final class DsnCommand extends CtlCommand {
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
             completionCandidates = RoleFilter.Candidates.class,
-            description = "A member of this role: ${COMPLETION-CANDIDATES}; default leader.")
+            description = "Use a member with this role: ${COMPLETION-CANDIDATES}; default leader.")
     private @Nullable RoleFilter role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "NAME",
-            description = "This member.")
+            description = "Use this member.")
     private @Nullable String member;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")

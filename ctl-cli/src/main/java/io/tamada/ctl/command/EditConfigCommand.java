@@ -1,13 +1,16 @@
 package io.tamada.ctl.command;
 
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
-import io.tamada.client.internal.ConfigEdit;
+import io.tamada.client.internal.config.ConfigChange;
+import io.tamada.client.internal.config.ConfigEdit;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
@@ -21,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "edit-config",
-        description = "Changes the configuration that all members of a cluster share.",
+        description = "Changes the dynamic configuration of a cluster.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl edit-config batman",
@@ -32,11 +35,12 @@ import picocli.CommandLine.Parameters;
 final class EditConfigCommand extends CtlCommand {
 
     private static final String STDIN = "-";
+    private static final int CONTEXT_LINES = 3;
 
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -44,13 +48,14 @@ final class EditConfigCommand extends CtlCommand {
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Do not show what changes.")
+            description = "Do not show the diff.")
     private boolean quiet;
 
     @Option(
             names = {"-s", "--set"},
             paramLabel = "KEY=VALUE",
-            description = "Set one value; the key with dots, the value in YAML; null deletes.")
+            description =
+                    "Set one value. KEY is a dotted path and VALUE is YAML; null deletes the key.")
     private List<String> settings = new ArrayList<>();
 
     @Option(
@@ -69,10 +74,10 @@ final class EditConfigCommand extends CtlCommand {
     @Option(
             names = "--replace",
             paramLabel = "FILE",
-            description = "Replace all by a YAML file; - for standard input.")
+            description = "Replace the whole configuration with a YAML file; - for standard input.")
     private @Nullable String replace;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     EditConfigCommand(Ctl ctl) {
@@ -100,9 +105,9 @@ final class EditConfigCommand extends CtlCommand {
             return Outcome.DONE;
         }
         if (!quiet) {
-            new Pager(ctl).show(change.diff());
+            new Pager(ctl).show(diff(change));
         }
-        change.warnings().forEach(w -> console().complain("Warning: " + w));
+        change.warnings().forEach(w -> console().printError("Warning: " + w));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
             console().line("Use --force option to apply changes");
             return Outcome.DONE;
@@ -123,5 +128,13 @@ final class EditConfigCommand extends CtlCommand {
         }
         String text = name.equals(STDIN) ? console().readAll() : ConfigSource.text(Path.of(name));
         return YamlText.parseMapping(text, name.equals(STDIN) ? "standard input" : name);
+    }
+
+    /// A unified diff of the two configurations as YAML.
+    private static List<String> diff(ConfigChange change) {
+        List<String> old = YamlText.of(change.before().root()).lines().toList();
+        List<String> edited = YamlText.of(change.after().root()).lines().toList();
+        return UnifiedDiffUtils.generateUnifiedDiff(
+                "before", "after", old, DiffUtils.diff(old, edited), CONTEXT_LINES);
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "failover",
         description = {
             "Promotes a member whether or not the cluster has a leader.",
-            "Commits that the candidate has not received are lost; on a healthy cluster use 'switchover'."
+            "Commits that the candidate has not received are lost. On a healthy cluster, use 'switchover'."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -27,16 +27,16 @@ final class FailoverCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--candidate", paramLabel = "NAME", description = "The member that is to lead.")
+    @Option(names = "--candidate", paramLabel = "NAME", description = "Member to promote.")
     private @Nullable String candidate;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     FailoverCommand(Ctl ctl) {

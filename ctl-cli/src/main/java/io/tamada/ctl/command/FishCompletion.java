@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// A completion script for fish, from the description of the commands.
+/// Generates the completion script for fish from the command model.
 final class FishCompletion {
 
     private FishCompletion() {}

@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "flush",
         customSynopsis = "tamadactl flush [OPTIONS] CLUSTER [MEMBER...] restart|switchover",
-        description =
-                "Drops what was scheduled: restarts of members, or the switchover of the cluster.",
+        description = "Cancels scheduled restarts or a scheduled switchover.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl flush batman restart",
@@ -36,7 +35,7 @@ final class FlushCommand extends CtlCommand {
             index = "1..*",
             paramLabel = "MEMBER... TARGET",
             arity = "1..*",
-            description = "The target is the last: restart or switchover.")
+            description = "Member names, followed by the target: restart or switchover.")
     private List<String> rest = List.of();
 
     @Option(
@@ -44,13 +43,13 @@ final class FlushCommand extends CtlCommand {
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
             completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
     private RoleFilter role = RoleFilter.ANY;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -67,7 +66,7 @@ final class FlushCommand extends CtlCommand {
             default ->
                     throw new ParameterException(
                             spec.commandLine(),
-                            "The last argument is 'restart' or 'switchover', not '%s'"
+                            "The last argument must be 'restart' or 'switchover', not '%s'"
                                     .formatted(rest.getLast()));
         };
     }
@@ -102,6 +101,6 @@ final class FlushCommand extends CtlCommand {
 
     private Outcome switchover() {
         ClusterDcs target = ctl.open(cluster, group);
-        return report(new LeaderChange(ctl.timedAccess(target), target.look()).cancel());
+        return report(new LeaderChange(ctl.timedAccess(target), target.read()).cancel());
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description =
-                "Shows when the cluster changed its primary: where each timeline ended, and who took over.",
+                "Shows the failover and switchover history: where each timeline ended, and the new leader.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl history batman", "  tamadactl history batman -f json"})
 final class HistoryCommand extends CtlCommand {
@@ -31,7 +31,7 @@ final class HistoryCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -41,7 +41,7 @@ final class HistoryCommand extends CtlCommand {
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "pretty",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.PRETTY;
 
     HistoryCommand(Ctl ctl) {
@@ -50,7 +50,7 @@ final class HistoryCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        TimelineHistory history = ctl.openGroup(cluster, group).look().view().history();
+        TimelineHistory history = ctl.openGroup(cluster, group).read().view().history();
         List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
         console().print(format.render(table(switches), "", false));
         return Outcome.DONE;

@@ -4,7 +4,6 @@ import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.MemberTable;
-import io.tamada.ctl.output.Moments;
 import io.tamada.ctl.output.OutputFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class ListCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..*",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private List<String> clusters = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -35,19 +34,19 @@ final class ListCommand extends CtlCommand {
 
     @Option(
             names = {"-e", "--extended"},
-            description = "Show also the columns about restarts and tags when they are empty.")
+            description = "Show the restart and tag columns even if they are empty.")
     private boolean extended;
 
     @Option(
             names = {"-t", "--timestamp"},
-            description = "Print the time first.")
+            description = "Print a timestamp before the table.")
     private boolean timestamp;
 
     @Option(
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "pretty",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.PRETTY;
 
     @Mixin private WatchOptions watch = new WatchOptions();
@@ -63,12 +62,12 @@ final class ListCommand extends CtlCommand {
     }
 
     private String text(MemberTable table) {
-        boolean people = format.isPretty();
-        return format.render(table.table(false, extended, people), table.header(), true)
-                + (people ? table.footer() : "");
+        boolean pretty = format.isPretty();
+        return format.render(table.table(false, extended, pretty), table.header(), true)
+                + (pretty ? table.footer() : "");
     }
 
-    /// Shows each cluster, read once.
+    /// Reads and prints each cluster once.
     static void show(
             Ctl ctl,
             List<String> clusters,
@@ -79,11 +78,11 @@ final class ListCommand extends CtlCommand {
         List<String> names = clusters.isEmpty() && scope != null ? List.of(scope) : clusters;
         if (names.isEmpty()) {
             ctl.console()
-                    .complain(
-                            "Warning: nothing to show: name a cluster, or set 'scope' in the configuration");
+                    .printError(
+                            "Warning: no cluster name given; pass it as an argument, or set 'scope' in the configuration");
         }
         if (timestamp) {
-            ctl.console().line(Moments.seconds(ctl.world().time().wall(), ctl.world().zone()));
+            ctl.console().line(ctl.nowInSeconds());
         }
         for (String name : names) {
             try (ClusterDcs cluster = ctl.open(name, group)) {
@@ -91,7 +90,7 @@ final class ListCommand extends CtlCommand {
                         .print(
                                 text.apply(
                                         MemberTable.of(
-                                                cluster, cluster.lookAtAll(), ctl.world().zone())));
+                                                cluster, cluster.readAll(), ctl.host().zone())));
             }
         }
     }

@@ -8,10 +8,10 @@ import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which members a command is about: by role, by name, or as the operator answers.
+/// Selects the members for a command: by role, by name or interactively.
 ///
-/// @param groups those of a Citus cluster; otherwise one
-/// @param candidates those of the role, in the order of the store
+/// @param groups the Citus groups; a single one without Citus
+/// @param candidates the members with the role, in DCS order
 public record MemberChoice(
         Ctl ctl,
         ClusterDcs cluster,
@@ -19,9 +19,9 @@ public record MemberChoice(
         List<GroupView> groups,
         List<MemberStatus> candidates) {
 
-    /// Looks at the cluster and shows its members.
+    /// Reads the cluster and prints its members.
     static MemberChoice among(Ctl ctl, ClusterDcs cluster, RoleFilter role, List<String> names) {
-        List<GroupView> groups = cluster.lookAtAll();
+        List<GroupView> groups = cluster.readAll();
         List<MemberStatus> candidates =
                 groups.stream()
                         .flatMap(g -> g.members().stream().filter(m -> role.includes(g, m)))
@@ -32,16 +32,16 @@ public record MemberChoice(
                             + " cluster doesn't have any "
                             + (role == RoleFilter.ANY
                                     ? "members"
-                                    : "members of the role " + role.text()));
+                                    : "members with the role " + role.text()));
         }
         ctl.showMembers(cluster, groups);
         return new MemberChoice(ctl, cluster, role, groups, candidates);
     }
 
-    /// The candidates with these names. Names that are not among them are told of, and refused in
-    /// strict mode.
+    /// The candidates with these names. Other names cause a warning, or an error with
+    /// `--strict-exit`.
     ///
-    /// @param roleShown the role as the message has it
+    /// @param roleShown the role for the error message
     List<MemberStatus> named(List<String> names, String roleShown) {
         List<MemberStatus> found =
                 candidates.stream().filter(m -> names.contains(m.name().value())).toList();
@@ -56,18 +56,18 @@ public record MemberChoice(
                             .formatted(
                                     role == RoleFilter.ANY
                                             ? "members"
-                                            : "members of the role " + role.text(),
+                                            : "members with the role " + role.text(),
                                     cluster.name(),
                                     String.join(", ", unknown));
             if (ctl.options().strictExit) {
                 throw new CtlError(message);
             }
-            ctl.console().complain("Warning: left out, for they are " + message);
+            ctl.console().printError("Warning: skipped because they are " + message);
         }
         return found;
     }
 
-    /// The one candidate of this name.
+    /// The candidate with this name.
     MemberStatus one(String name) {
         return candidates.stream()
                 .filter(m -> m.name().value().equals(name))
@@ -75,14 +75,14 @@ public record MemberChoice(
                 .orElseThrow(() -> new CtlError(name + " is not a member of cluster"));
     }
 
-    /// These members apart by group, each of which has a primary and WAL of its own.
+    /// Splits the members by Citus group; each group has its own primary and WAL.
     List<List<MemberStatus>> byGroup(List<MemberStatus> chosen) {
         return groups.stream()
                 .map(g -> chosen.stream().filter(g.members()::contains).toList())
                 .toList();
     }
 
-    /// Asks for consent unless it was given with `--force`.
+    /// Asks for confirmation unless `--force` was given.
     public static void confirm(Ctl ctl, boolean force, String action, String question) {
         if (!force && !ctl.dialogue().confirm(question)) {
             throw new CtlError("Aborted " + action);

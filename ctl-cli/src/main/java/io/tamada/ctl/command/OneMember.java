@@ -6,7 +6,7 @@ import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
-/// The one member that `dsn` and `query` are about.
+/// Selects the member for `dsn` and `query`.
 final class OneMember {
 
     private OneMember() {}
@@ -16,7 +16,7 @@ final class OneMember {
     static @Nullable MemberStatus find(
             ClusterDcs cluster, @Nullable RoleFilter role, @Nullable String name) {
         check(role, name);
-        for (GroupView view : cluster.lookAtAll()) {
+        for (GroupView view : cluster.readAll()) {
             for (MemberStatus m : view.members()) {
                 boolean wanted =
                         name != null

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pause",
         description =
-                "Stops automatic management: no failover happens until 'resume', and PostgreSQL is left as it is.",
+                "Enables maintenance mode: disables automatic failover and leaves PostgreSQL as it is until 'resume'.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl pause batman --wait"})
 final class PauseCommand extends CtlCommand {
@@ -19,13 +19,13 @@ final class PauseCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;
 
     PauseCommand(Ctl ctl) {
@@ -34,6 +34,6 @@ final class PauseCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), true).turn(wait));
+        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), true).apply(wait));
     }
 }

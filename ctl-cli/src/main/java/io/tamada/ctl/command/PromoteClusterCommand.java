@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "promote-cluster",
-        description = "Makes a standby cluster stand on its own.",
+        description = "Promotes a standby cluster to a primary cluster.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl promote-cluster batman"})
 final class PromoteClusterCommand extends CtlCommand {
@@ -17,10 +17,10 @@ final class PromoteClusterCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     PromoteClusterCommand(Ctl ctl) {
@@ -29,6 +29,6 @@ final class PromoteClusterCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return new ClusterRoleChange(ctl, false, null).make(cluster, force);
+        return ClusterRoleDialogue.run(ctl, cluster, null, force);
     }
 }

@@ -3,15 +3,18 @@ package io.tamada.ctl.command;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.UrlAddress;
+import io.tamada.client.internal.sql.SqlClient;
+import io.tamada.client.internal.sql.SqlValues;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.World;
-import io.tamada.ctl.output.Moments;
+import io.tamada.ctl.HostEnvironment;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.model.MemberStatus;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +34,7 @@ final class QueryCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(
@@ -39,13 +42,13 @@ final class QueryCommand extends CtlCommand {
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
             completionCandidates = RoleFilter.Candidates.class,
-            description = "A member of this role: ${COMPLETION-CANDIDATES}; default leader.")
+            description = "Use a member with this role: ${COMPLETION-CANDIDATES}; default leader.")
     private @Nullable RoleFilter role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "NAME",
-            description = "This member.")
+            description = "Use this member.")
     private @Nullable String member;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -54,44 +57,44 @@ final class QueryCommand extends CtlCommand {
     @Option(
             names = {"-d", "--dbname"},
             paramLabel = "DB",
-            description = "Database.")
+            description = "Database name.")
     private @Nullable String database;
 
     @Option(
             names = {"-U", "--username"},
             paramLabel = "USER",
-            description = "User.")
+            description = "Database user.")
     private @Nullable String user;
 
     @Option(
             names = "--password",
-            description = "Ask for the password; without it PGPASSWORD or the password file.")
+            description = "Prompt for the password. Default: PGPASSWORD or the password file.")
     private boolean password;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
             defaultValue = "tsv",
-            description = "pretty, tsv, json, yaml; default tsv.")
+            description = "Output format: pretty, tsv, json, yaml; default tsv.")
     private String format = "tsv";
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "SQL from a file; - for standard input.")
+            description = "Read the SQL from a file; - for standard input.")
     private @Nullable String file;
 
     @Option(
             names = {"-c", "--command"},
             paramLabel = "SQL",
-            description = "SQL.")
+            description = "SQL to run.")
     private @Nullable String command;
 
     @Option(
             names = "--delimiter",
             paramLabel = "D",
             defaultValue = "\t",
-            description = "Between columns of tsv.")
+            description = "Column delimiter for the tsv format.")
     private String delimiter = "\t";
 
     @Mixin private WatchOptions watch = new WatchOptions();
@@ -134,22 +137,23 @@ final class QueryCommand extends CtlCommand {
                         ? new SqlClient.Result.NoConnection()
                         : client.run(address, sql, recoveryWanted());
         return switch (result) {
-            case SqlClient.Result.Rows(Table table) -> {
-                console().print(rendered(table));
+            case SqlClient.Result.Rows rows -> {
+                console().print(rendered(table(rows)));
                 yield Outcome.DONE;
             }
-            case SqlClient.Result.Failed(String code) -> complain("ERROR, SQLSTATE: " + code);
-            case SqlClient.Result.NoConnection _ -> complain(noConnection());
+            case SqlClient.Result.Failed(String code) -> failed("ERROR, SQLSTATE: " + code);
+            case SqlClient.Result.NoConnection _ -> failed(noConnection());
         };
     }
 
-    /// What was given, else the variable that PostgreSQL's own clients take it from; the driver
-    /// doesn't.
+    /// The option, otherwise the libpq environment variable, which the JDBC driver does not read.
     private @Nullable String given(@Nullable String option, String variable) {
-        return option != null ? option : World.variable(ctl.world().environment(), variable);
+        return option != null
+                ? option
+                : HostEnvironment.variable(ctl.host().environment(), variable);
     }
 
-    /// Null where the role does not matter.
+    /// Whether the server must be in recovery; null if it does not matter.
     private @Nullable Boolean recoveryWanted() {
         return switch (role) {
             case null -> null;
@@ -159,9 +163,8 @@ final class QueryCommand extends CtlCommand {
         };
     }
 
-    private Outcome complain(String text) {
-        console()
-                .line(Moments.seconds(ctl.world().time().wall(), ctl.world().zone()) + "\t" + text);
+    private Outcome failed(String text) {
+        console().line(ctl.nowInSeconds() + "\t" + text);
         return Outcome.REFUSED;
     }
 
@@ -172,6 +175,18 @@ final class QueryCommand extends CtlCommand {
         return role == null
                 ? "No connection is available"
                 : "No connection to role '" + role.text() + "' is available";
+    }
+
+    private static Table table(SqlClient.Result.Rows result) {
+        List<List<Object>> rows = new ArrayList<>();
+        for (List<@Nullable Object> row : result.rows()) {
+            List<Object> cells = new ArrayList<>();
+            for (Object cell : row) {
+                cells.add(cell == null ? Table.Missing.VALUE : cell);
+            }
+            rows.add(cells);
+        }
+        return Table.of(result.columns(), rows);
     }
 
     private String rendered(Table table) {

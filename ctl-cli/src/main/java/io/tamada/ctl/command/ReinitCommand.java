@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reinit",
-        description = "Throws away the data of replicas and copies it anew.",
+        description = "Reinitializes replicas: discards their data and clones it again.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl reinit batman pg1",
@@ -31,21 +31,23 @@ final class ReinitCommand extends CtlCommand {
             index = "1..*",
             paramLabel = "MEMBER",
             arity = "0..*",
-            description = "Default: asked for.")
+            description = "Prompted for if omitted.")
     private List<String> members = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--wait", description = "Wait until it is done.")
+    @Option(names = "--wait", description = "Wait until the reinitialization is complete.")
     private boolean wait;
 
     @Option(
             names = "--from-leader",
-            description = "Copy from the leader, with the built-in method.")
+            description = "Clone from the leader with the built-in method.")
     private boolean fromLeader;
 
-    @Option(names = "--force", description = "Ask nothing; cancel what the member is doing.")
+    @Option(
+            names = "--force",
+            description = "Do not ask for confirmation; cancel the member's running task.")
     private boolean force;
 
     ReinitCommand(Ctl ctl) {

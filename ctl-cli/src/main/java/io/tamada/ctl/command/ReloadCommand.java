@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reload",
-        description = "Makes members read their configuration files again.",
+        description = "Reloads the configuration files of members.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl reload batman --force", "  tamadactl reload batman pg1"})
 final class ReloadCommand extends CtlCommand {
@@ -27,7 +27,7 @@ final class ReloadCommand extends CtlCommand {
             index = "1..*",
             paramLabel = "MEMBER",
             arity = "0..*",
-            description = "Default: all of the role.")
+            description = "Default: all members with the given role.")
     private List<String> members = List.of();
 
     @Option(
@@ -35,13 +35,13 @@ final class ReloadCommand extends CtlCommand {
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
             completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
     private RoleFilter role = RoleFilter.ANY;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     ReloadCommand(Ctl ctl) {
@@ -61,7 +61,7 @@ final class ReloadCommand extends CtlCommand {
                 force,
                 "reload",
                 "Are you sure you want to reload members " + ClusterAccess.names(chosen) + "?");
-        Duration loopWait = target.look().settings().timings().loopWait();
+        Duration loopWait = target.read().settings().timings().loopWait();
         MemberOperations operations = new MemberOperations(ctl.access(target));
         Outcome outcome = Outcome.DONE;
         for (MemberStatus member : chosen) {

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Deletes all that the store holds about a cluster; PostgreSQL's data stays.",
-            "Members that still run will write their entries again."
+            "Deletes all keys of a cluster from the DCS. The PostgreSQL data is not changed.",
+            "Members that are still running will create their keys again."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl remove batman"})
@@ -38,7 +38,7 @@ final class RemoveCommand extends CtlCommand {
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "pretty",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.PRETTY;
 
     RemoveCommand(Ctl ctl) {
@@ -51,8 +51,8 @@ final class RemoveCommand extends CtlCommand {
             throw new CtlError("For Citus clusters the --group must me specified");
         }
         ClusterDcs target = ctl.open(cluster, group);
-        GroupView view = target.look();
-        MemberTable table = MemberTable.of(target, List.of(view), ctl.world().zone());
+        GroupView view = target.read();
+        MemberTable table = MemberTable.of(target, List.of(view), ctl.host().zone());
         console()
                 .print(
                         format.render(
@@ -60,13 +60,12 @@ final class RemoveCommand extends CtlCommand {
                                 table.header(),
                                 true));
         Dialogue dialogue = ctl.dialogue();
-        if (!dialogue.ask("Type the name of the cluster that is to be removed", null)
-                .equals(cluster)) {
+        if (!dialogue.ask("Type the name of the cluster to remove", null).equals(cluster)) {
             throw new CtlError("Cluster names specified do not match");
         }
         String consent =
                 dialogue.ask(
-                        "All that the store holds about %s will be deleted. Type \"%s\" to go on"
+                        "All DCS keys of %s will be deleted. Type \"%s\" to continue"
                                 .formatted(cluster, CONSENT),
                         null);
         if (!consent.equals(CONSENT)) {
@@ -74,7 +73,8 @@ final class RemoveCommand extends CtlCommand {
         }
         MemberName leader = view.leaderName();
         if (leader != null) {
-            String named = dialogue.ask("The cluster has a leader. Type its name to go on", null);
+            String named =
+                    dialogue.ask("The cluster has a leader. Type its name to continue", null);
             if (!named.equals(leader.value())) {
                 throw new CtlError("You did not specify the current leader of the cluster");
             }
@@ -82,12 +82,12 @@ final class RemoveCommand extends CtlCommand {
         return switch (target.deleteAll()) {
             case WriteResult.Applied _ -> Outcome.DONE;
             case WriteResult.Refused(String reason) ->
-                    throw new CtlError("The store refused: " + reason);
+                    throw new CtlError("The DCS rejected the request: " + reason);
             case WriteResult.Unknown(String problem) ->
                     throw new CtlError(
-                            "The store did not confirm ("
+                            "The DCS did not confirm the removal ("
                                     + problem
-                                    + "): look with 'list' what is left");
+                                    + "); check with 'tamadactl list'");
         };
     }
 }

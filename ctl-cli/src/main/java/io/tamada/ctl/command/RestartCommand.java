@@ -12,7 +12,7 @@ import io.tamada.client.internal.RestartOrder;
 import io.tamada.client.internal.RollingRestart;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.output.Moments;
+import io.tamada.ctl.output.TimeText;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restart",
         description = {
-            "Restarts PostgreSQL of members, one after the other, at once or at a given time.",
-            "When one does not come back, the others are left as they are."
+            "Restarts PostgreSQL on members one at a time, immediately or at a scheduled time.",
+            "If a member fails to start, the remaining members are not restarted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -46,7 +46,7 @@ final class RestartCommand extends CtlCommand {
             index = "1..*",
             paramLabel = "MEMBER",
             arity = "0..*",
-            description = "Default: all of the role.")
+            description = "Default: all members with the given role.")
     private List<String> members = List.of();
 
     @Option(
@@ -54,7 +54,7 @@ final class RestartCommand extends CtlCommand {
             paramLabel = "ROLE",
             converter = RoleFilter.Converter.class,
             completionCandidates = RoleFilter.Candidates.class,
-            description = "Only members of this role: ${COMPLETION-CANDIDATES}; default any.")
+            description = "Only members with this role: ${COMPLETION-CANDIDATES}; default any.")
     private RoleFilter role = RoleFilter.ANY;
 
     @Option(
@@ -63,40 +63,40 @@ final class RestartCommand extends CtlCommand {
                     "Restart the members that have a pending restart or a new PostgreSQL version, one by one and with at most one switchover. Run it again to continue after a failure.")
     private boolean rolling;
 
-    @Option(names = "--all", description = "With --rolling: also members that need no restart.")
+    @Option(names = "--all", description = "With --rolling: include members that need no restart.")
     private boolean all;
 
     @Option(names = "--dry-run", description = "With --rolling: print the plan and change nothing.")
     private boolean dryRun;
 
-    @Option(names = "--any", description = "One of the members only, chosen at random.")
+    @Option(names = "--any", description = "Restart only one randomly chosen member.")
     private boolean any;
 
     @Option(
             names = "--scheduled",
             paramLabel = "TIME",
-            description = "When; without a zone in local time.")
+            description = "Scheduled time in ISO 8601; local time if it has no time zone.")
     private @Nullable String scheduled;
 
     @Option(
             names = "--pg-version",
             paramLabel = "VERSION",
-            description = "Only if PostgreSQL is older than this.")
+            description = "Restart only if PostgreSQL is older than this version.")
     private @Nullable String version;
 
-    @Option(names = "--pending", description = "Only members whose settings wait for a restart.")
+    @Option(names = "--pending", description = "Restart only members that have a pending restart.")
     private boolean pending;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long a start may take, as in 30 or 5min.")
+            description = "Startup timeout, for example 30 or 5min.")
     private @Nullable String timeout;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     RestartCommand(Ctl ctl) {
@@ -109,7 +109,7 @@ final class RestartCommand extends CtlCommand {
             return rollingRestart();
         }
         if (dryRun || all) {
-            throw new CtlError("--dry-run and --all need --rolling");
+            throw new CtlError("--dry-run and --all require --rolling");
         }
         ClusterDcs target = ctl.open(cluster, group);
         MemberChoice choice = MemberChoice.among(ctl, target, role, members);
@@ -124,15 +124,15 @@ final class RestartCommand extends CtlCommand {
                             .ask(
                                     "When should the restart happen (for example %s)"
                                             .formatted(
-                                                    Moments.example(
-                                                            ctl.world().time().wall(),
-                                                            ctl.world().zone())),
+                                                    TimeText.example(
+                                                            ctl.host().time().wall(),
+                                                            ctl.host().zone())),
                                     "now");
         }
-        OffsetDateTime at = Moments.schedule(when == null ? "" : when, ctl.world().zone());
+        OffsetDateTime at = TimeText.schedule(when == null ? "" : when, ctl.host().zone());
         chosen = narrowed(chosen, at == null);
         if (chosen.isEmpty()) {
-            console().line("No settings wait for a restart");
+            console().line("No member has a pending restart");
             return Outcome.DONE;
         }
         MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
@@ -163,15 +163,15 @@ final class RestartCommand extends CtlCommand {
                 || scheduled != null
                 || (all && pending)) {
             throw new CtlError(
-                    "--rolling covers the whole cluster now: it takes no members, --role, --any or --scheduled, and only one of --all and --pending");
+                    "--rolling cannot be combined with member names, --role, --any or --scheduled, or with both --all and --pending");
         }
         ClusterDcs target = ctl.openGroup(cluster, group);
         Duration limit =
-                timeout == null ? RollingRestartOptions.NEEDED.timeout() : Moments.span(timeout);
+                timeout == null ? RollingRestartOptions.NEEDED.timeout() : TimeText.span(timeout);
         RollingRestart restart =
                 new RollingRestart(
                         ctl.timedAccess(target), new RollingRestartOptions(all, version, limit));
-        ctl.showMembers(target, List.of(target.look()));
+        ctl.showMembers(target, List.of(target.read()));
         List<RestartStep> steps = restart.plan();
         if (steps.isEmpty()) {
             console().line("No member needs a restart; --all restarts them anyway");
@@ -207,10 +207,7 @@ final class RestartCommand extends CtlCommand {
         if (at == null) {
             return "Are you sure you want to restart members " + names + "?";
         }
-        String note =
-                pending
-                        ? " (which of them have settings that wait for a restart is decided at that time)"
-                        : "";
+        String note = pending ? " (pending restarts are checked at that time)" : "";
         return "Are you sure you want to schedule restart of members %s at %s%s?"
                 .formatted(names, Timestamps.iso(at), note);
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "resume",
-        description = "Resumes automatic management after 'pause'.",
+        description = "Disables maintenance mode and resumes automatic failover.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl resume batman --wait"})
 final class ResumeCommand extends CtlCommand {
@@ -18,13 +18,13 @@ final class ResumeCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
     private @Nullable Integer group;
 
-    @Option(names = "--wait", description = "Wait until every member has noticed.")
+    @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;
 
     ResumeCommand(Ctl ctl) {
@@ -33,6 +33,7 @@ final class ResumeCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        return report(new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false).turn(wait));
+        return report(
+                new PauseSwitch(ctl.access(ctl.openGroup(cluster, group)), false).apply(wait));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Which members `--role` means.
+/// The values of `--role`.
 enum RoleFilter {
     LEADER,
     PRIMARY,
@@ -50,7 +50,7 @@ enum RoleFilter {
         }
     }
 
-    /// For help and completion.
+    /// The values for help and shell completion.
     static final class Candidates implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -13,18 +13,18 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The dialogue and the output that `switchover` and `failover` share.
+/// The prompts and output that `switchover` and `failover` share.
 ///
 /// @param action the command's name
-/// @param view the cluster as it was when the command began
+/// @param view the cluster state when the command started
 record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) {
 
-    /// Shows the cluster; with Citus asks for the group first where none was named.
+    /// Prints the cluster. With Citus, prompts for the group if none was given.
     static RoleTransfer begin(
             Ctl ctl, String action, @Nullable String name, @Nullable Integer group, boolean force) {
         ClusterDcs cluster = ctl.open(name, group);
         ctl.console().line("Current cluster topology");
-        ctl.showMembers(cluster, cluster.lookAtAll());
+        ctl.showMembers(cluster, cluster.readAll());
         if (cluster.isCitus() && group == null) {
             if (force) {
                 throw new CtlError("For Citus clusters the --group must me specified");
@@ -39,14 +39,14 @@ record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) 
                                                             .formatted(answer)));
             cluster = ctl.open(name, number);
         }
-        return new RoleTransfer(ctl, action, cluster, cluster.look());
+        return new RoleTransfer(ctl, action, cluster, cluster.read());
     }
 
     LeaderChange change() {
         return new LeaderChange(ctl.timedAccess(cluster), view);
     }
 
-    /// The candidate: given, or asked for; null for any.
+    /// The given or prompted candidate; null for any.
     @Nullable String candidate(@Nullable String given, boolean mayAsk) {
         String shown =
                 change().candidates(action).stream()
@@ -62,7 +62,7 @@ record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) 
     Outcome report(OperationResult result) {
         if (result.isSuccess()) {
             ctl.console().line(ctl.now() + " " + result.message());
-            ctl.showMembers(cluster, List.of(cluster.look()));
+            ctl.showMembers(cluster, List.of(cluster.read()));
         } else {
             String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
             ctl.console()

@@ -1,8 +1,8 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.output.YamlText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "show-config",
-        description = "Shows the configuration that all members of a cluster share.",
+        description = "Shows the dynamic configuration of a cluster.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl show-config batman"})
 final class ShowConfigCommand extends CtlCommand {
@@ -18,7 +18,7 @@ final class ShowConfigCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -31,7 +31,7 @@ final class ShowConfigCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Integer wanted = group == null ? ctl.settings().citusGroup() : group;
-        var config = ctl.open(cluster, wanted).look().view().config();
+        var config = ctl.open(cluster, wanted).read().view().config();
         if (config != null) {
             console().line(YamlText.of(config.value().root()));
         }

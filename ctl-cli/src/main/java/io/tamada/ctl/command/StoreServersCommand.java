@@ -5,6 +5,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.dcs.StoreServers;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "store-servers",
         description = {
-            "Lists the servers that count for the store's majority, where the members themselves run it.",
+            "Lists the voters of the embedded DCS cluster.",
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl -c node.yml store-servers"})
@@ -29,14 +30,14 @@ public final class StoreServersCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "pretty",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
+            description = "Output format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}.")
     private OutputFormat format = OutputFormat.PRETTY;
 
     StoreServersCommand(Ctl ctl) {
@@ -45,19 +46,21 @@ public final class StoreServersCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        console().print(format.render(table(ctl.open(cluster, null).storeServers()), "", false));
+        console().print(text(ctl.open(cluster, null).storeServers(), format));
         return Outcome.DONE;
     }
 
-    public static Table table(List<StoreServers.Server> servers) {
-        return new Table(
-                COLUMNS,
-                servers.stream()
-                        .<List<Object>>map(server ->
-                                List.of(
-                                        server.address(),
-                                        server.leads() ? "Leader" : "Follower",
-                                        server.heard() ? "running" : "not heard of"))
-                        .toList());
+    public static String text(List<StoreServers.Server> servers, OutputFormat format) {
+        // Scripts compare the value in the machine-readable formats.
+        String down = format.isPretty() ? "unreachable" : "not heard of";
+        List<List<Object>> rows = new ArrayList<>();
+        for (StoreServers.Server server : servers) {
+            rows.add(
+                    List.of(
+                            server.address(),
+                            server.leads() ? "Leader" : "Follower",
+                            server.heard() ? "running" : down));
+        }
+        return format.render(new Table(COLUMNS, rows), "", false);
     }
 }

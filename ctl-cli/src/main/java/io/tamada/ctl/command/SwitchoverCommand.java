@@ -6,9 +6,9 @@ import io.tamada.client.SwitchoverRequest;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ctl.output.Moments;
+import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.output.VerdictText;
-import io.tamada.ctl.terminal.Paint;
+import io.tamada.ctl.terminal.Colors;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "switchover",
         description =
-                "Moves the primary's role to another member, at once or at a given time, without losing data.",
+                "Moves the primary role to another member without data loss, immediately or at a scheduled time.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tamadactl switchover batman",
@@ -35,7 +35,7 @@ final class SwitchoverCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -44,39 +44,37 @@ final class SwitchoverCommand extends CtlCommand {
     @Option(
             names = {"--leader", "--primary"},
             paramLabel = "NAME",
-            description = "The member that leads now.")
+            description = "Current leader.")
     private @Nullable String leader;
 
     @Option(
             names = "--candidate",
             paramLabel = "NAME",
-            description = "The member that is to lead; default: the best.")
+            description = "Member to promote. Default: the best candidate.")
     private @Nullable String candidate;
 
     @Option(
             names = "--scheduled",
             paramLabel = "TIME",
-            description = "When; without a zone in local time.")
+            description = "Scheduled time in ISO 8601; local time if it has no time zone.")
     private @Nullable String scheduled;
 
     @Option(
             names = "--max-gap",
             paramLabel = "SPAN",
             description = {
-                "Give up when the new leader has not received everything so long after clients can no longer write,"
-                        + " as in 5s: the old one then goes on. Without it the switchover waits for the shutdown and retry_timeout.",
-                "Needs a leader that runs Tamada."
+                "Maximum write downtime, for example 5s. If the candidate has not received all WAL by then, the switchover is cancelled and the old primary resumes. Default: the time of the shutdown plus retry_timeout.",
+                "Requires a Tamada leader."
             })
     private @Nullable String maxGap;
 
     @Option(
             names = "--dry-run",
             description =
-                    "Change nothing: show each condition with its verdict, who would lead, and how long clients could"
-                            + " not write. Exits with 1 when it would be refused.")
+                    "Only check the preconditions, and show the candidate and the expected write downtime. Exits with 1 if the switchover would be refused.")
     private boolean dryRun;
 
-    @Option(names = "--force", description = "Ask nothing.")
+    @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
     SwitchoverCommand(Ctl ctl) {
@@ -85,7 +83,7 @@ final class SwitchoverCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        Duration gap = maxGap == null ? null : Moments.span(maxGap);
+        Duration gap = maxGap == null ? null : TimeText.span(maxGap);
         RoleTransfer transfer =
                 RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
         LeaderChange change = transfer.change();
@@ -95,7 +93,7 @@ final class SwitchoverCommand extends CtlCommand {
         if (dryRun) {
             return show(current, change.check(new SwitchoverRequest(to, null, gap)));
         }
-        OffsetDateTime at = moment();
+        OffsetDateTime at = scheduledTime();
         SwitchoverRequest request = new SwitchoverRequest(to, at, gap);
         if (!force) {
             change.validate(request);
@@ -113,7 +111,7 @@ final class SwitchoverCommand extends CtlCommand {
     }
 
     private Outcome show(MemberName leader, SwitchoverCheck check) {
-        console().print(VerdictText.text(check.verdicts(), Paint.of(ctl.world())));
+        console().print(VerdictText.text(check.verdicts(), Colors.of(ctl.host())));
         if (!check.isPossible()) {
             throw new CtlError("The switchover would be refused; nothing was changed");
         }
@@ -141,7 +139,7 @@ final class SwitchoverCommand extends CtlCommand {
         }
     }
 
-    private @Nullable OffsetDateTime moment() {
+    private @Nullable OffsetDateTime scheduledTime() {
         String when = scheduled;
         if (when == null) {
             when =
@@ -151,11 +149,11 @@ final class SwitchoverCommand extends CtlCommand {
                                     .ask(
                                             "When should the switchover happen (for example %s)"
                                                     .formatted(
-                                                            Moments.example(
-                                                                    ctl.world().time().wall(),
-                                                                    ctl.world().zone())),
+                                                            TimeText.example(
+                                                                    ctl.host().time().wall(),
+                                                                    ctl.host().zone())),
                                             "now");
         }
-        return Moments.schedule(when, ctl.world().zone());
+        return TimeText.schedule(when, ctl.host().zone());
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "topology",
-        description = "Shows the members of clusters as a tree of who replicates from whom.",
+        description = "Shows the members of clusters as a replication tree.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl topology batman", "  tamadactl topology batman -w 5"})
 final class TopologyCommand extends CtlCommand {
@@ -21,7 +21,7 @@ final class TopologyCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..*",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private List<String> clusters = List.of();
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")

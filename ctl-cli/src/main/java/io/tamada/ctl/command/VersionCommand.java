@@ -1,15 +1,12 @@
 package io.tamada.ctl.command;
 
 import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
-import io.tamada.client.internal.MemberFacts;
-import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.MemberOperations;
 import io.tamada.ctl.Ctl;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "version",
         description =
-                "Shows the version of this tool and, with a cluster, those that its members run.",
+                "Shows the version of tamadactl and, if a cluster is given, the versions of its members.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl version", "  tamadactl version batman pg0"})
 final class VersionCommand extends CtlCommand {
@@ -57,34 +54,15 @@ final class VersionCommand extends CtlCommand {
             return Outcome.DONE;
         }
         console().line("");
-        for (GroupView view : ctl.open(cluster, group).lookAtAll()) {
+        ClusterDcs target = ctl.open(cluster, group);
+        MemberOperations operations = new MemberOperations(ctl.access(target));
+        for (GroupView view : target.readAll()) {
             for (MemberStatus member : view.members()) {
                 if (members.isEmpty() || members.contains(member.name().value())) {
-                    console().line(member.name() + ": " + versions(member));
+                    console().line(member.name() + ": " + operations.versions(member));
                 }
             }
         }
         return Outcome.DONE;
-    }
-
-    private String versions(MemberStatus member) {
-        RestReply reply = ctl.api().get(member, null);
-        if (!(reply instanceof RestReply.Answered(_, String body))) {
-            return "failed to get version: " + reply.details();
-        }
-        try {
-            Map<String, @Nullable Object> status = Json.parseObject(body);
-            Object agent = status.get("patroni") instanceof Map<?, ?> m ? m.get("version") : null;
-            if (agent == null) {
-                return "failed to get version: " + reply.details();
-            }
-            return "Patroni "
-                    + agent
-                    + (status.get("server_version") instanceof Number n
-                            ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
-                            : "");
-        } catch (JsonException e) {
-            return "failed to get version: " + e.getMessage();
-        }
     }
 }

@@ -7,7 +7,7 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.MemberFacts;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.LiveScreen;
-import io.tamada.ctl.terminal.Paint;
+import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.dcs.Subscription;
 import java.time.Duration;
 import java.util.List;
@@ -20,15 +20,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "watch",
         description = {
-            "Follows a cluster live: its members, how their lag develops, what they are at, and what happened.",
-            "Shows a change as soon as the store has it. Ctrl-C leaves; where there is no terminal, each change"
-                    + " is a line."
+            "Monitors a cluster continuously: members, replication lag, running tasks and recent changes.",
+            "Updates as soon as the DCS changes. Press Ctrl-C to exit. Without a terminal, prints one line for each change."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl watch batman", "  tamadactl watch batman >> changes.log"})
 final class WatchCommand extends CtlCommand {
 
-    /// Members are asked this often, also when the store has nothing new.
+    /// The interval for polling the members, even if the DCS has not changed.
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     private static final String HOME = "\033[H";
@@ -39,7 +38,7 @@ final class WatchCommand extends CtlCommand {
     @Parameters(
             paramLabel = "CLUSTER",
             arity = "0..1",
-            description = "Default: the configured scope.")
+            description = "Cluster name. Default: the configured scope.")
     private @Nullable String cluster;
 
     @Option(names = "--group", paramLabel = "N", description = "Citus group.")
@@ -53,7 +52,7 @@ final class WatchCommand extends CtlCommand {
     protected Outcome act() {
         ClusterDcs target = ctl.open(cluster, group);
         boolean terminal = console().isTerminal();
-        LiveScreen screen = new LiveScreen(ctl.world().zone());
+        LiveScreen screen = new LiveScreen(ctl.host().zone());
         Semaphore changed = new Semaphore(0);
         if (terminal) {
             console().print(CLEAR);
@@ -62,7 +61,7 @@ final class WatchCommand extends CtlCommand {
             do {
                 changed.drainPermits();
                 show(target, screen, terminal);
-            } while (ctl.world().pauses().pause(PERIOD, changed));
+            } while (ctl.host().pauses().pause(PERIOD, changed));
         }
         return Outcome.DONE;
     }
@@ -70,18 +69,18 @@ final class WatchCommand extends CtlCommand {
     private void show(ClusterDcs target, LiveScreen screen, boolean terminal) {
         List<String> news;
         try {
-            GroupView view = target.look();
+            GroupView view = target.read();
             news =
                     screen.see(
-                            ctl.world().time().wall(),
+                            ctl.host().time().wall(),
                             view,
-                            MemberFacts.of(view.members(), ctl.api(), ctl.world().time()));
+                            MemberFacts.of(view.members(), ctl.api(), ctl.host().time()));
         } catch (ClientException e) {
-            news = screen.lost(ctl.world().time().wall(), String.valueOf(e.getMessage()));
+            news = screen.lost(ctl.host().time().wall(), String.valueOf(e.getMessage()));
         }
         if (terminal) {
             String text =
-                    screen.text(target, Paint.of(ctl.world())).replace("\n", REST_OF_LINE + "\n");
+                    screen.text(target, Colors.of(ctl.host())).replace("\n", REST_OF_LINE + "\n");
             console().print(HOME + text + REST_OF_SCREEN);
         } else {
             news.forEach(console()::line);

@@ -7,23 +7,23 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Repeating what a command shows.
+/// The options that repeat a command.
 final class WatchOptions {
 
-    private static final Duration STANDARD = Duration.ofSeconds(2);
+    private static final Duration DEFAULT_PERIOD = Duration.ofSeconds(2);
     private static final String CLEAR_SCREEN = "\033[2J\033[H";
 
     @Option(names = "-W", description = "Repeat every 2 seconds.")
-    private boolean standard;
+    private boolean repeat;
 
     @Option(
             names = {"-w", "--watch"},
             paramLabel = "SECONDS",
-            description = "Repeat every so many seconds.")
+            description = "Repeat at this interval.")
     private @Nullable Double seconds;
 
-    /// Does it once, or again and again until the operator leaves. A round that fails ends a single
-    /// run; a repeated one tells of it and goes on.
+    /// Runs the command once, or repeatedly until it is interrupted. An error ends a single run; a
+    /// repeated run prints it and continues.
     void repeat(Ctl ctl, Runnable round) {
         Duration period = period();
         if (period == null) {
@@ -37,18 +37,19 @@ final class WatchOptions {
             try {
                 round.run();
             } catch (ClientException e) {
-                ctl.console().complain("Error: " + e.getMessage());
+                ctl.console().printError("Error: " + e.getMessage());
             }
-        } while (ctl.world().pauses().pause(period));
+        } while (ctl.host().pauses().pause(period));
     }
 
     private @Nullable Duration period() {
         Double given = seconds;
         if (given == null) {
-            return standard ? STANDARD : null;
+            return repeat ? DEFAULT_PERIOD : null;
         }
         if (!(given > 0) || given > Duration.ofDays(1).toSeconds()) {
-            throw new CtlError("--watch: a number of seconds above 0 is expected, not " + given);
+            throw new CtlError(
+                    "--watch must be greater than 0 and at most 86400 seconds, not " + given);
         }
         return Duration.ofMillis(Math.max(1, Math.round(given * 1000)));
     }

@@ -1,4 +1,4 @@
-/// One class for each command, and the dialogues that they share.
+/// One class for each command, and the prompts that they share.
 @NullMarked
 package io.tamada.ctl.command;
 

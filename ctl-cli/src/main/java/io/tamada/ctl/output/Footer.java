@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// The lines below a table of members. Pure.
+/// The lines below the member table.
 public final class Footer {
 
     private static final int KEY_WIDTH = 24;
@@ -51,7 +51,7 @@ public final class Footer {
         return lines;
     }
 
-    /// A line for each member that needs a person's help.
+    /// One line for each member that has an alarm.
     public static List<String> alarms(Collection<MemberStatus> members) {
         List<String> lines = new ArrayList<>();
         for (MemberStatus m : members) {

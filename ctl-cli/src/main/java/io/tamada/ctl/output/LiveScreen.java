@@ -4,7 +4,7 @@ import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.Sizes;
-import io.tamada.ctl.terminal.Paint;
+import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Instant;
@@ -18,15 +18,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What `watch` shows: the table of `list`, the lag of each replica over the last minute, running
-/// work, and what changed. It remembers looks; the text follows from them alone.
+/// The screen of `watch`: the member table, the lag of each replica over the last minute, running
+/// tasks and recent changes. The text depends only on the samples that were passed in.
 public final class LiveScreen {
 
     private static final int SAMPLES_MAX = 60;
     private static final int NEWS_MAX = 12;
     private static final String BARS = "▁▂▃▄▅▆▇█";
 
-    /// From here on a bar is full, unless more was seen: small lags should look small.
+    /// The minimum lag that fills a bar, so that a small lag looks small.
     private static final long FULL_BAR_MIN = 1 << 20;
 
     private final ZoneId zone;
@@ -42,19 +42,19 @@ public final class LiveScreen {
         this.zone = zone;
     }
 
-    /// Takes a look in.
+    /// Adds a sample.
     ///
-    /// @return what has changed since the last one, a line each
-    public List<String> see(Instant now, GroupView look, List<MemberFacts> facts) {
+    /// @return one line for each change since the previous sample
+    public List<String> see(Instant now, GroupView sample, List<MemberFacts> facts) {
         at = now;
-        view = look;
+        view = sample;
         members = facts;
         List<String> changes = new ArrayList<>();
         if (trouble != null) {
             trouble = null;
-            changes.add("the store answers again");
+            changes.add("the DCS is reachable again");
         }
-        Map<String, String> states = states(look);
+        Map<String, String> states = states(sample);
         states.forEach((what, is) -> {
             String was = before.get(what);
             if (!is.equals(was)) {
@@ -67,21 +67,21 @@ public final class LiveScreen {
             }
         });
         before = states;
-        sample(look, facts);
-        return told(changes);
+        sample(sample, facts);
+        return remember(changes);
     }
 
-    /// The store did not answer; what was seen last stays on the screen.
+    /// Records that the DCS is unreachable. The last sample stays on the screen.
     public List<String> lost(Instant now, String problem) {
         at = now;
         boolean isNew = trouble == null;
         trouble = problem;
-        return isNew ? told(List.of(problem)) : List.of();
+        return isNew ? remember(List.of(problem)) : List.of();
     }
 
-    private List<String> told(List<String> changes) {
+    private List<String> remember(List<String> changes) {
         List<String> lines =
-                changes.stream().map(c -> Moments.seconds(at, zone) + "  " + c).toList();
+                changes.stream().map(c -> TimeText.seconds(at, zone) + "  " + c).toList();
         lines.forEach(news::addLast);
         while (news.size() > NEWS_MAX) {
             news.removeFirst();
@@ -91,7 +91,7 @@ public final class LiveScreen {
 
     private static Map<String, String> states(GroupView view) {
         Map<String, String> states = new TreeMap<>();
-        states.put("leader", view.leaderName() == null ? "nobody" : view.leaderName().value());
+        states.put("leader", view.leaderName() == null ? "none" : view.leaderName().value());
         if (view.settings().paused()) {
             states.put("maintenance mode", "on");
         }
@@ -107,17 +107,17 @@ public final class LiveScreen {
         return states;
     }
 
-    /// By what the members themselves say, which is fresher than what they published.
-    private void sample(GroupView look, List<MemberFacts> facts) {
+    /// Uses the positions from the REST API, which are more recent than those in the DCS.
+    private void sample(GroupView sample, List<MemberFacts> facts) {
         Lsn end =
                 facts.stream()
-                        .filter(f -> look.isLeader(f.member()))
+                        .filter(f -> sample.isLeader(f.member()))
                         .map(MemberFacts::position)
                         .findFirst()
                         .orElse(Lsn.ZERO);
         lags.keySet().retainAll(facts.stream().map(MemberFacts::name).toList());
         for (MemberFacts each : facts) {
-            if (look.isLeader(each.member())) {
+            if (sample.isLeader(each.member())) {
                 lags.remove(each.name());
             } else if (!end.isZero() && !each.position().isZero()) {
                 Deque<Long> samples =
@@ -130,13 +130,13 @@ public final class LiveScreen {
         }
     }
 
-    // ---- the text
+    // ---- Rendering
 
-    public String text(ClusterDcs cluster, Paint paint) {
+    public String text(ClusterDcs cluster, Colors colors) {
         StringBuilder out = new StringBuilder();
-        out.append(Moments.seconds(at, zone)).append("  Ctrl-C leaves\n");
+        out.append(TimeText.seconds(at, zone)).append("  Press Ctrl-C to exit\n");
         if (trouble != null) {
-            out.append(paint.red(trouble)).append('\n');
+            out.append(colors.red(trouble)).append('\n');
         }
         GroupView seen = view;
         if (seen != null) {
@@ -147,14 +147,14 @@ public final class LiveScreen {
                     .append(table.footer());
         }
         if (!lags.isEmpty()) {
-            out.append("\nLag, and how it developed\n");
+            out.append("\nReplication lag\n");
             lags.forEach((name, samples) -> out.append(lag(name, samples)));
         }
         members.stream()
                 .filter(m -> m.work() != null)
                 .forEach(m ->
-                        out.append('\n').append(m.name()).append(" is at work: ").append(m.work()));
-        out.append("\nWhat happened\n");
+                        out.append('\n').append(m.name()).append(" is busy: ").append(m.work()));
+        out.append("\nRecent changes\n");
         news.forEach(line -> out.append("  ").append(line).append('\n'));
         return out.toString();
     }

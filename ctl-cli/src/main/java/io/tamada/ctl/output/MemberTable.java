@@ -4,6 +4,7 @@ import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.Topology;
 import io.tamada.client.internal.UrlAddress;
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
@@ -16,13 +17,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The table of a cluster's members, as `list`, `topology` and the dialogues of other commands show
-/// it. Pure.
+/// The member table, as shown by `list`, `topology` and the interactive commands.
 ///
 /// @param cluster the cluster's name
 /// @param groups one for each Citus group; a single one without Citus
-/// @param citus true when the configuration names Citus
-/// @param group the group that was asked for; null for all
+/// @param citus whether the configuration has a Citus section
+/// @param group the requested group; null for all
 public record MemberTable(
         String cluster,
         List<GroupView> groups,
@@ -36,9 +36,9 @@ public record MemberTable(
             List.of("Pending restart", "Pending restart reason", "Scheduled restart", "Tags");
 
     /// @param topology indents each member below the one it replicates from
-    /// @param extended shows also the columns that are empty
-    /// @param forPeople shortens what would make a table too wide
-    public Table table(boolean topology, boolean extended, boolean forPeople) {
+    /// @param extended includes empty columns
+    /// @param pretty shortens values that would make the table too wide
+    public Table table(boolean topology, boolean extended, boolean pretty) {
         List<Table.Column> columns =
                 List.of(
                         Table.Column.left("Cluster"),
@@ -60,7 +60,7 @@ public record MemberTable(
         boolean ports = portsAreNeeded();
         for (GroupView view : groups) {
             for (Topology.Placed placed : topology ? Topology.of(view) : Topology.flat(view)) {
-                rows.add(row(view, placed, ports, forPeople, topology));
+                rows.add(row(view, placed, ports, pretty, topology));
             }
         }
         Table full = new Table(columns, rows);
@@ -73,7 +73,7 @@ public record MemberTable(
                     .filter(t -> full.maps(true).stream().noneMatch(m -> m.containsKey(t)))
                     .forEach(dropped::add);
         }
-        if (forPeople) {
+        if (pretty) {
             dropped.add("Cluster");
             if (group != null) {
                 dropped.add("Group");
@@ -86,7 +86,7 @@ public record MemberTable(
             GroupView view,
             Topology.Placed placed,
             boolean ports,
-            boolean forPeople,
+            boolean pretty,
             boolean flowTags) {
         MemberStatus m = placed.member();
         UrlAddress address = UrlAddress.of(m.connUrl());
@@ -106,7 +106,7 @@ public record MemberTable(
                 at.replayed,
                 at.replayLag,
                 m.isRestartPending() ? "*" : "",
-                reasons(m, forPeople),
+                reasons(m, pretty),
                 scheduledRestart(m),
                 flowTags && !tags.equals("") ? YamlText.flow(tags) : tags);
     }
@@ -130,14 +130,14 @@ public record MemberTable(
         return out.toString();
     }
 
-    private static String reasons(MemberStatus member, boolean forPeople) {
+    private static String reasons(MemberStatus member, boolean pretty) {
         List<String> lines = new ArrayList<>();
         member.pendingRestart()
                 .reasons()
                 .forEach((guc, change) -> {
                     String line = guc + ": " + change.oldValue() + "->" + change.newValue();
                     lines.add(
-                            forPeople && line.length() > REASON_SHOWN_MAX
+                            pretty && line.length() > REASON_SHOWN_MAX
                                     ? guc + ": [hidden - too long]"
                                     : line);
                 });
@@ -154,7 +154,7 @@ public record MemberTable(
         return version == null ? at : at + " if version < " + version;
     }
 
-    /// The text of the first rule.
+    /// The title in the top border.
     public String header() {
         if (citus && group == null) {
             return " Citus cluster: " + cluster + " ";
@@ -173,7 +173,7 @@ public record MemberTable(
                 : " Cluster: %s (%s) ".formatted(cluster, id);
     }
 
-    /// A member's positions and how far they are behind the leader's, ready to be shown.
+    /// A member's WAL positions and lag, formatted for display.
     private record Positions(
             Object received, Object receiveLag, Object replayed, Object replayLag) {
 

@@ -1,12 +1,13 @@
 package io.tamada.ctl.output;
 
+import io.tamada.client.internal.config.YamlText;
 import io.tamada.dcs.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// How a table is printed. Pure: a table in, text out.
+/// The output formats for tables.
 public enum OutputFormat {
     PRETTY,
     TSV,
@@ -14,7 +15,7 @@ public enum OutputFormat {
     YAML,
     YML;
 
-    /// As it is typed.
+    /// The name on the command line.
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
@@ -24,8 +25,8 @@ public enum OutputFormat {
         return this == PRETTY;
     }
 
-    /// @param header for the first rule of a table for people; empty for none
-    /// @param withoutEmpty leaves empty cells out of the mappings of JSON and YAML
+    /// @param header the title in the top border of the pretty format; empty for none
+    /// @param withoutEmpty omits empty cells in JSON and YAML
     public String render(Table table, String header, boolean withoutEmpty) {
         return switch (this) {
             case PRETTY -> PrettyTable.render(shown(table), header);
@@ -35,17 +36,17 @@ public enum OutputFormat {
         };
     }
 
-    /// Mappings become text: block YAML.
+    /// Renders mappings as block YAML.
     private static Table shown(Table table) {
         return table.mapped(c -> c instanceof Map<?, ?> m ? YamlText.of(m).strip() : c);
     }
 
-    /// One row stays one line, whatever its cells hold.
+    /// Keeps each row on one line.
     private static Table oneLined(Table table) {
         return table.mapped(c -> c instanceof String s ? s.replace("\n", ", ") : c);
     }
 
-    /// A line of titles, then a line for each row.
+    /// A header line, then one line for each row.
     public static String separated(Table table, String delimiter) {
         StringBuilder out = new StringBuilder();
         out.append(

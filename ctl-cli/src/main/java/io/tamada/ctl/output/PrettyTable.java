@@ -2,7 +2,7 @@ package io.tamada.ctl.output;
 
 import java.util.List;
 
-/// A box of ASCII lines around a table, for people.
+/// Renders a table with ASCII borders.
 final class PrettyTable {
 
     private final Table table;
@@ -29,9 +29,9 @@ final class PrettyTable {
         }
     }
 
-    /// @param header written into the first rule; empty for none. It never makes the table wider:
-    ///   what doesn't fit is cut.
-    /// @return lines, the last with its end
+    /// @param header the title in the top border; empty for none. It is truncated to the width of
+    ///   the table.
+    /// @return the text, ending with a newline
     static String render(Table table, String header) {
         return new PrettyTable(table).render(header);
     }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Rows under titled columns, before anybody decided how to print them. A cell is a text, a number,
-/// or a mapping; an empty text stands for "nothing to say".
+/// A table that is independent of the output format. A cell is a string, a number or a mapping; an
+/// empty string means no value.
 public record Table(List<Column> columns, List<List<Object>> rows) {
 
-    /// @param title in formats that programs read
-    /// @param shown in tables that people read
+    /// @param title the name in machine-readable formats
+    /// @param shown the name in the pretty format
     public record Column(String title, String shown, boolean alignedRight) {
         public static Column left(String title) {
             return new Column(title, title, false);
@@ -23,8 +23,7 @@ public record Table(List<Column> columns, List<List<Object>> rows) {
         }
     }
 
-    /// A value that a database does not have. Shown as Patroni's tool shows it; JSON and YAML have
-    /// a word of their own.
+    /// SQL NULL. It is displayed as in `patronictl`; JSON and YAML use `null`.
     public enum Missing {
         VALUE;
 
@@ -39,7 +38,7 @@ public record Table(List<Column> columns, List<List<Object>> rows) {
         rows = rows.stream().map(List::copyOf).toList();
     }
 
-    /// Columns that are named only, without regard to how they are aligned.
+    /// Creates a table with left-aligned columns.
     public static Table of(List<String> titles, List<List<Object>> rows) {
         return new Table(titles.stream().map(Column::left).toList(), rows);
     }

@@ -1,28 +1,28 @@
 package io.tamada.ctl.output;
 
 import io.tamada.client.Verdict;
-import io.tamada.ctl.terminal.Paint;
+import io.tamada.ctl.terminal.Colors;
 import io.tamada.dcs.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Verdicts for people and for programs.
+/// Formats verdicts as text or JSON.
 public final class VerdictText {
 
     private VerdictText() {}
 
-    /// A line for each, and one for what to do about it.
-    public static String text(List<Verdict> verdicts, Paint paint) {
+    /// One line for each verdict, and one for its hint.
+    public static String text(List<Verdict> verdicts, Colors colors) {
         StringBuilder out = new StringBuilder();
         for (Verdict each : verdicts) {
             String word = "%-7s".formatted(word(each));
             out.append(
                             switch (each.level()) {
-                                case OK -> paint.green(word);
-                                case WARNING -> paint.yellow(word);
-                                case PROBLEM -> paint.red(word);
+                                case OK -> colors.green(word);
+                                case WARNING -> colors.yellow(word);
+                                case PROBLEM -> colors.red(word);
                             })
                     .append("  ")
                     .append(each.about())
@@ -30,7 +30,7 @@ public final class VerdictText {
                     .append(each.says())
                     .append('\n');
             if (!each.advice().isEmpty()) {
-                out.append("         do: ").append(each.advice()).append('\n');
+                out.append("         hint: ").append(each.advice()).append('\n');
             }
         }
         return out.toString();

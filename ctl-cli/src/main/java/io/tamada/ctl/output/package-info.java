@@ -1,4 +1,4 @@
-/// Tables and texts.
+/// Output formatting.
 @NullMarked
 package io.tamada.ctl.output;
 

@@ -2,31 +2,30 @@ package io.tamada.ctl.terminal;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where the tool reads and writes: a seam, so that tests drive every dialogue.
+/// The input and output of the tool. Tests replace it to answer prompts.
 public interface Console {
 
-    /// Writes to standard output, as it is.
+    /// Writes the text to standard output unchanged.
     ///
-    /// @throws io.tamada.ctl.CtlError.Unread when nobody reads it any more
+    /// @throws io.tamada.ctl.CtlError.OutputClosed if standard output is closed
     void print(String text);
 
     /// Writes a line to standard error.
-    void complain(String line);
+    void printError(String line);
 
-    /// The next line of standard input without its end; null when there is none.
+    /// Reads a line from standard input, without the line terminator; null at the end of the input.
     @Nullable String readLine();
 
-    /// Like [#readLine()], without showing what is typed where there is a terminal.
+    /// Like [#readLine()], without echo on a terminal.
     @Nullable String readHidden();
 
-    /// All of the rest of standard input.
+    /// Reads the rest of standard input.
     String readAll();
 
-    /// True when standard output is seen by a person: colours, clearing and progress make sense.
+    /// Whether standard output is a terminal, which enables colors, screen clearing and progress.
     boolean isTerminal();
 
-    /// A word on how long something takes, in place of the last such word; empty text removes it.
-    /// Shown only to a person, never part of the output.
+    /// Replaces the progress line; an empty text removes it. It is shown only on a terminal.
     void progress(String text);
 
     default void line(String text) {

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /// Shows the progress of an operation on the console.
 ///
-/// @param prefix begins each step's line
+/// @param prefix supplies the start of each step's line
 public record ConsoleProgress(Console console, Supplier<String> prefix)
         implements ProgressListener {
 
@@ -16,7 +16,7 @@ public record ConsoleProgress(Console console, Supplier<String> prefix)
 
     @Override
     public void warning(String text) {
-        console.complain("Warning: " + text);
+        console.printError("Warning: " + text);
     }
 
     @Override

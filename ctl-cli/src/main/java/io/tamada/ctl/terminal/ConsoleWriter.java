@@ -3,7 +3,7 @@ package io.tamada.ctl.terminal;
 import java.io.Writer;
 import java.util.function.Consumer;
 
-/// Hands what the command line parser writes to a [Console].
+/// Forwards the output of the command line parser to a [Console].
 public final class ConsoleWriter extends Writer {
 
     private final Consumer<String> target;

@@ -4,24 +4,25 @@ import io.tamada.ctl.CtlError;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Questions to the operator, in the form that scripts wait for: `<label> [<default>]: ` and
-/// `<question> [y/N]: `.
+/// Interactive prompts, in the format that scripts expect: `<label> [<default>]: ` and `<question>
+/// [y/N]: `.
 public record Dialogue(Console console) {
 
-    /// Unintelligible answers are asked for again, at most this often.
+    /// How often a prompt is repeated after invalid input.
     private static final int TRIES_MAX = 100;
 
     /// Asks for a text. An empty answer takes the default; without a default the question is
     /// repeated.
-    public String ask(String label, @Nullable String byDefault) {
+    public String ask(String label, @Nullable String defaultValue) {
         for (int i = 0; i < TRIES_MAX; i++) {
-            console.print(byDefault == null ? label + ": " : label + " [" + byDefault + "]: ");
+            console.print(
+                    defaultValue == null ? label + ": " : label + " [" + defaultValue + "]: ");
             String answer = answered(console.readLine());
             if (!answer.isEmpty()) {
                 return answer;
             }
-            if (byDefault != null) {
-                return byDefault;
+            if (defaultValue != null) {
+                return defaultValue;
             }
         }
         throw new CtlError.Aborted();
@@ -44,7 +45,7 @@ public record Dialogue(Console console) {
         throw new CtlError.Aborted();
     }
 
-    /// Asks for a text that is not shown.
+    /// Prompts for a text without echo.
     public String askHidden(String label) {
         console.print(label + ": ");
         return answered(console.readHidden());

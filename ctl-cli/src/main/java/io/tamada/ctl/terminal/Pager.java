@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/// Shows a diff: in colours and page by page on a terminal, as it is everywhere else.
+/// Shows a diff: colored and paged on a terminal, otherwise as plain text.
 public record Pager(Ctl ctl) {
 
-    private static final List<String> USUAL = List.of("less", "more");
+    private static final List<String> DEFAULTS = List.of("less", "more");
 
     public void show(List<String> diff) {
         Console console = ctl.console();
@@ -18,21 +18,22 @@ public record Pager(Ctl ctl) {
             diff.forEach(console::line);
             return;
         }
-        Map<String, String> environment = ctl.world().environment();
-        Paint paint = Paint.of(ctl.world());
-        List<String> lines = diff.stream().map(line -> coloured(line, paint)).toList();
+        Map<String, String> environment = ctl.host().environment();
+        Colors colors = Colors.of(ctl.host());
+        List<String> lines = diff.stream().map(line -> colored(line, colors)).toList();
         String chosen = environment.getOrDefault("PAGER", "");
-        String pager = chosen.isBlank() ? Programs.firstOf(USUAL, environment).orElse("") : chosen;
+        String pager =
+                chosen.isBlank() ? Executables.firstOf(DEFAULTS, environment).orElse("") : chosen;
         if (pager.isEmpty() || !page(pager, lines)) {
             lines.forEach(console::line);
         }
     }
 
-    private static String coloured(String line, Paint paint) {
+    private static String colored(String line, Colors colors) {
         return switch (line.isEmpty() ? ' ' : line.charAt(0)) {
-            case '+' -> paint.green(line);
-            case '-' -> paint.red(line);
-            case '@' -> paint.cyan(line);
+            case '+' -> colors.green(line);
+            case '-' -> colors.red(line);
+            case '@' -> colors.cyan(line);
             default -> line;
         };
     }
@@ -41,7 +42,7 @@ public record Pager(Ctl ctl) {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec " + pager);
         builder.redirectOutput(ProcessBuilder.Redirect.INHERIT);
         builder.redirectError(ProcessBuilder.Redirect.INHERIT);
-        // Colours pass through, and what fits on the screen is shown without waiting for a key.
+        // Pass colors through, and exit at once if the text fits on the screen.
         builder.environment().putIfAbsent("LESS", "-FRX");
         try {
             Process process = builder.start();

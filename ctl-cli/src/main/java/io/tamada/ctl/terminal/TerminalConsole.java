@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The process's own standard streams.
+/// The standard streams of the process.
 public final class TerminalConsole implements Console {
 
     private static final String ERASE_LINE = "\r\033[2K";
@@ -31,12 +31,12 @@ public final class TerminalConsole implements Console {
         clearProgress();
         out.print(text);
         if (out.checkError()) {
-            throw new CtlError.Unread();
+            throw new CtlError.OutputClosed();
         }
     }
 
     @Override
-    public synchronized void complain(String line) {
+    public synchronized void printError(String line) {
         clearProgress();
         err.println(line);
         err.flush();
@@ -71,7 +71,7 @@ public final class TerminalConsole implements Console {
         return terminal() != null;
     }
 
-    /// From JDK 25 on there is again no console object where there is no terminal.
+    /// Since JDK 25, `System.console()` again returns null without a terminal.
     @SuppressWarnings("SystemConsoleNull")
     private static java.io.@Nullable Console terminal() {
         java.io.Console found = System.console();

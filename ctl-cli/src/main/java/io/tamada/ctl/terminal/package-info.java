@@ -1,4 +1,4 @@
-/// Input and output of the terminal.
+/// Terminal input and output.
 @NullMarked
 package io.tamada.ctl.terminal;
 

@@ -1,0 +1,143 @@
+package io.tamada.client.internal;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.StandbySource;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Demotes a cluster to a standby cluster, or promotes a standby cluster.
+///
+/// @param standby the new `standby_cluster` section; null to delete it, which promotes the cluster
+public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Object> standby) {
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
+
+    /// 15 minutes: longer than a restart with crash recovery takes on most hosts. The role change
+    /// continues after this timeout.
+    private static final int POLLS_MAX = 900;
+
+    /// Converts a source to the `standby_cluster` section.
+    ///
+    /// @throws InvalidRequest if the source names neither a server nor an archive
+    public static Map<String, Object> section(StandbySource source) {
+        if (source.host() == null && source.port() == null && source.restoreCommand() == null) {
+            throw new InvalidRequest(
+                    "At least --host, --port or --restore-command should be specified");
+        }
+        Map<String, Object> section = new LinkedHashMap<>();
+        put(section, "host", source.host());
+        put(section, "port", source.port());
+        put(section, "primary_slot_name", source.primarySlotName());
+        put(section, "restore_command", source.restoreCommand());
+        return section;
+    }
+
+    private static void put(Map<String, Object> map, String key, @Nullable Object value) {
+        if (value != null) {
+            map.put(key, value);
+        }
+    }
+
+    /// Validates and requests the change, and waits for it.
+    public OperationResult run() {
+        MemberStatus leader = validate(access.dcs().read());
+        OperationResult requested = request(leader);
+        return requested.isSuccess() ? await(leader.name()) : requested;
+    }
+
+    /// Returns the current leader.
+    ///
+    /// @throws InvalidRequest if there is no leader, or it already has the requested role
+    public MemberStatus validate(GroupView view) {
+        MemberStatus leader = view.leader();
+        if (leader == null) {
+            throw new InvalidRequest("Cluster has no leader, %s is not possible".formatted(noun()));
+        }
+        if (hasTargetRole(leader)) {
+            throw new InvalidRequest("Cluster is already in the required state");
+        }
+        return leader;
+    }
+
+    /// Changes the dynamic configuration through the REST API of the leader.
+    public OperationResult request(MemberStatus leader) {
+        RestReply reply =
+                access.api()
+                        .call(
+                                leader,
+                                "PATCH",
+                                "config",
+                                Collections.singletonMap("standby_cluster", standby),
+                                PATCH_TIMEOUT);
+        if (reply.statusOrZero() == 200) {
+            return new OperationResult(Outcome.ACCEPTED, "");
+        }
+        return new OperationResult(
+                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
+                "Failed to %s cluster %s: %s"
+                        .formatted(verb(), access.dcs().name(), reply.details()));
+    }
+
+    /// Waits until the leader runs in its new role and the previous leader is running. A demotion
+    /// whose shutdown checkpoint was not archived is reported as failed.
+    public OperationResult await(MemberName previousLeader) {
+        for (int poll = 0; poll < POLLS_MAX && access.pauses().pause(POLL); poll++) {
+            GroupView view = access.dcs().read();
+            MemberStatus leader = view.leader();
+            MemberStatus previous = view.view().member(previousLeader);
+            access.progress().step(progress(view, leader, previous));
+            if (leader != null
+                    && hasTargetRole(leader)
+                    && leader.isRunning()
+                    && previous != null
+                    && previous.isRunning()) {
+                String done = "Cluster %s is %sd".formatted(access.dcs().name(), verb());
+                access.progress().step(done);
+                String alarm = previous.alarm();
+                return isDemotion() && alarm != null && alarm.contains(MemberStatus.NOT_ARCHIVED)
+                        ? new OperationResult(Outcome.REFUSED, alarm)
+                        : new OperationResult(Outcome.DONE, done);
+            }
+        }
+        return new OperationResult(
+                Outcome.UNKNOWN,
+                "the %s is still in progress; check it with 'tamadactl list'".formatted(noun()));
+    }
+
+    private static String progress(
+            GroupView view, @Nullable MemberStatus leader, @Nullable MemberStatus previous) {
+        return "cluster unlocked: %s, leader role: %s, leader state: %s, previous leader state: %s"
+                .formatted(
+                        view.view().isLeaderless(),
+                        leader == null ? "" : leader.role(),
+                        leader == null ? "" : leader.state(),
+                        previous == null ? "" : previous.state());
+    }
+
+    private boolean hasTargetRole(MemberStatus leader) {
+        return leader.knownRole().orElse(null)
+                == (isDemotion() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY);
+    }
+
+    private boolean isDemotion() {
+        return standby != null;
+    }
+
+    /// `demote` or `promote`.
+    public String verb() {
+        return isDemotion() ? "demote" : "promote";
+    }
+
+    /// `demotion` or `promotion`.
+    public String noun() {
+        return isDemotion() ? "demotion" : "promotion";
+    }
+}

@@ -1,0 +1,313 @@
+package io.tamada.client.internal.chaos;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.InvalidRequest;
+import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.UrlAddress;
+import io.tamada.client.internal.sql.SqlClient;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.time.TimeSource;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Injects faults one at a time while a client writes to each member, and measures their effect.
+public final class ChaosRun implements AutoCloseable {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
+
+    /// The time for all replicas to stream again after a fault, in addition to the lease expiry.
+    private static final Duration RECOVERY = Duration.ofMinutes(3);
+
+    private static final long IDS_EACH = 1_000_000_000L;
+
+    /// The result of one fault.
+    ///
+    /// @param target the leader when the fault was injected
+    /// @param newLeader the leader afterwards; null if there is none
+    /// @param gap the longest time in which no server accepted writes
+    /// @param lost the number of acknowledged rows that were lost
+    /// @param recovery the time until the cluster had a leader and all replicas were streaming;
+    ///   null if it did not recover
+    public record Result(
+            ChaosFault fault,
+            String target,
+            @Nullable String newLeader,
+            Duration gap,
+            long lost,
+            @Nullable Duration recovery) {}
+
+    private final ClusterAccess access;
+    private final ClusterDcs cluster;
+    private final SqlClient client;
+    private final TimeSource time;
+    private final List<ChaosWriter> writers = new ArrayList<>();
+    private final int size;
+    private long lostBefore;
+
+    /// Creates the test table and starts the writers.
+    public ChaosRun(ClusterAccess access, SqlClient client) {
+        this.access = access;
+        this.cluster = access.dcs();
+        this.client = client;
+        this.time = access.time();
+        GroupView view = cluster.read();
+        requireTestCluster(cluster.name(), view);
+        this.size = view.members().size();
+        if (!isHealthy(view)) {
+            throw new ClientException(
+                    "The cluster must have a leader and all replicas must be streaming; check with 'tamadactl doctor'");
+        }
+        onLeader(
+                view,
+                "DROP TABLE IF EXISTS " + ChaosWriter.TABLE,
+                "CREATE TABLE " + ChaosWriter.TABLE + " (id bigint PRIMARY KEY)",
+                program("true"));
+        for (MemberStatus member : view.members()) {
+            writers.add(
+                    new ChaosWriter(
+                            member.name().value(),
+                            client,
+                            address(member),
+                            time,
+                            writers.size() * IDS_EACH));
+        }
+    }
+
+    /// Checks that the cluster allows fault injection.
+    ///
+    /// @throws InvalidRequest unless the dynamic configuration contains `chaos: allowed`
+    public static void requireTestCluster(String name, GroupView view) {
+        var config = view.view().config();
+        if (config == null || !"allowed".equals(config.value().at("chaos"))) {
+            throw new InvalidRequest(
+                    "%1$s is not marked as a test cluster. If its data may be lost, run: tamadactl edit-config %1$s -s chaos=allowed"
+                            .formatted(name));
+        }
+    }
+
+    /// Injects the faults in order, and stops at the first one that the cluster does not recover
+    /// from.
+    public List<Result> run(List<ChaosFault> faults) {
+        List<Result> results = new ArrayList<>();
+        for (ChaosFault fault : faults) {
+            Result result = run(fault);
+            results.add(result);
+            if (result.recovery() == null) {
+                break;
+            }
+        }
+        return results;
+    }
+
+    private Result run(ChaosFault fault) {
+        GroupView before = cluster.read();
+        MemberStatus leader = before.leader();
+        if (leader == null) {
+            throw new ClientException("The cluster has no leader; check with 'tamadactl doctor'");
+        }
+        Duration ttl = before.settings().timings().ttl();
+        long begun = time.nanos();
+        inject(fault, before, leader, ttl);
+        Duration effect =
+                fault == ChaosFault.FREEZE_AGENT
+                        ? ttl.multipliedBy(2)
+                        : before.settings().timings().loopWait().multipliedBy(2);
+        Duration recovery = awaitRecovery(fault, begun, effect, ttl.multipliedBy(2).plus(RECOVERY));
+        long until = time.nanos();
+        GroupView after = cluster.read();
+        long lost = lost(after);
+        Result result =
+                new Result(
+                        fault,
+                        leader.name().value(),
+                        after.leaderName() == null ? null : after.leaderName().value(),
+                        evidence().gap(begun, until),
+                        lost - lostBefore,
+                        recovery);
+        lostBefore = lost;
+        return result;
+    }
+
+    /// For how long two servers provably accepted writes at the same time.
+    public Duration overlap() {
+        return evidence().overlap();
+    }
+
+    private ChaosEvidence evidence() {
+        return new ChaosEvidence(writers.stream().map(ChaosWriter::rows).toList());
+    }
+
+    // ---- Fault injection
+
+    private void inject(ChaosFault fault, GroupView view, MemberStatus leader, Duration ttl) {
+        String postmaster = "$(head -n 1 postmaster.pid)";
+        long agent = fault.needsAgentProcess() ? agentProcess(leader) : 0;
+        switch (fault) {
+            case SWITCHOVER ->
+                    request(leader, "switchover", Map.of("leader", leader.name().value()));
+            case RESTART -> request(leader, "restart", Map.of());
+            case KILL_BACKEND -> runOnLeaderHost(view, "kill -9 $PPID");
+            case KILL_POSTMASTER -> runOnLeaderHost(view, "kill -9 " + postmaster);
+            case KILL_AGENT -> runOnLeaderHost(view, "kill -9 " + agent);
+            case KILL_MEMBER -> runOnLeaderHost(view, "kill -9 %d %s".formatted(agent, postmaster));
+            case FREEZE_AGENT ->
+                    // The agent is resumed even if this tool or PostgreSQL exits.
+                    runOnLeaderHost(
+                            view,
+                            "kill -STOP %1$d; setsid sh -c \"sleep %2$d; kill -CONT %1$d\" </dev/null >/dev/null 2>&1 &"
+                                    .formatted(agent, ttl.toSeconds() * 2));
+        }
+    }
+
+    private void request(MemberStatus leader, String action, Map<String, Object> body) {
+        RestReply reply = access.api().call(leader, "POST", action, body, COMMAND_TIMEOUT);
+        if (!(reply instanceof RestReply.Answered a && a.isSuccess())) {
+            access.progress().warning("%s: %s".formatted(action, reply.details()));
+        }
+    }
+
+    private long agentProcess(MemberStatus leader) {
+        RestReply reply = access.api().get(leader, "live");
+        if (reply instanceof RestReply.Answered(int status, String body) && status == 200) {
+            try {
+                if (Json.parseObject(body).get("pid") instanceof Number pid) {
+                    return pid.longValue();
+                }
+            } catch (JsonException e) {
+                // Reported below.
+            }
+        }
+        throw new ClientException(
+                "The agent of %s does not report its process ID; this fault needs a Tamada member: %s"
+                        .formatted(leader.name(), reply.details()));
+    }
+
+    /// Copies no rows, because a command that exits without reading them would break the pipe.
+    private static String program(String command) {
+        return "COPY (SELECT WHERE false) TO PROGRAM '" + command + "'";
+    }
+
+    /// The command often kills its own connection, so errors are ignored.
+    private void runOnLeaderHost(GroupView view, String command) {
+        MemberStatus leader = view.leader();
+        if (leader == null) {
+            return;
+        }
+        try (Connection connection = client.connect(address(leader));
+                Statement statement = connection.createStatement()) {
+            statement.execute(program(command));
+        } catch (SQLException e) {
+            // Expected.
+        }
+    }
+
+    private void onLeader(GroupView view, String... statements) {
+        MemberStatus leader = view.leader();
+        if (leader == null) {
+            throw new ClientException("This cluster has no leader");
+        }
+        try (Connection connection = client.connect(address(leader));
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        } catch (SQLException e) {
+            throw new ClientException(
+                    "%s: a superuser connection is required: %s; see --username and --password"
+                            .formatted(
+                                    leader.name(),
+                                    String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+        }
+    }
+
+    private static UrlAddress address(MemberStatus member) {
+        UrlAddress address = UrlAddress.of(member.connUrl());
+        if (address == null) {
+            throw new ClientException(member.name() + " has not published its PostgreSQL address");
+        }
+        return address;
+    }
+
+    // ---- Measurement
+
+    private @Nullable Duration awaitRecovery(
+            ChaosFault fault, long begun, Duration effect, Duration atMost) {
+        while (true) {
+            Duration elapsed = Duration.ofNanos(time.nanos() - begun);
+            if (elapsed.compareTo(effect) > 0
+                    && isHealthy(cluster.read())
+                    && acceptsWrites(begun)) {
+                return elapsed;
+            }
+            if (elapsed.compareTo(atMost) > 0 || !access.pauses().pause(POLL)) {
+                return null;
+            }
+            access.progress().waiting("%s, %d s".formatted(fault, elapsed.toSeconds()));
+        }
+    }
+
+    /// Whether a write was acknowledged within the last second.
+    private boolean acceptsWrites(long begun) {
+        long recent = Math.max(begun, time.nanos() - Duration.ofSeconds(1).toNanos());
+        return writers.stream()
+                .map(ChaosWriter::rows)
+                .anyMatch(rows -> !rows.isEmpty() && rows.getLast().doneNanos() > recent);
+    }
+
+    /// The DCS still lists a leader for a while after its agent has died, so the agent is probed
+    /// too.
+    private boolean isHealthy(GroupView view) {
+        MemberStatus leader = view.leader();
+        return leader != null
+                && leader.isRunning()
+                && (size == 0 || view.members().size() == size)
+                && view.members().stream()
+                        .allMatch(m -> view.isLeader(m) || "streaming".equals(m.replicationState()))
+                && access.api().get(leader, null) instanceof RestReply.Answered;
+    }
+
+    /// The total of lost rows so far. Rows that are being written right now are ignored.
+    private long lost(GroupView view) {
+        ChaosEvidence written = evidence();
+        MemberStatus leader = view.leader();
+        if (leader == null) {
+            return lostBefore;
+        }
+        Set<Long> there = new HashSet<>();
+        try (Connection connection = client.connect(address(leader));
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT id FROM " + ChaosWriter.TABLE)) {
+            while (rows.next()) {
+                there.add(rows.getLong(1));
+            }
+        } catch (SQLException e) {
+            access.progress().warning("could not count the rows: " + e.getMessage());
+            return lostBefore;
+        }
+        return written.lost(there);
+    }
+
+    @Override
+    public void close() {
+        writers.forEach(ChaosWriter::close);
+        GroupView view = cluster.read();
+        if (view.leader() != null) {
+            onLeader(view, "DROP TABLE IF EXISTS " + ChaosWriter.TABLE);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.tamada.client.internal.journal;
+
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.RestReply;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.policy.Rule;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The merged decision journals of some members of one group.
+///
+/// @param members the members that were queried
+/// @param records oldest first
+/// @param unreachable the members whose REST API did not respond
+/// @param complete whether every member returned its journal
+public record ClusterJournal(
+        GroupView view,
+        List<MemberStatus> members,
+        List<JournalRecord> records,
+        Set<MemberName> unreachable,
+        boolean complete) {
+
+    /// The number of entries that a member keeps.
+    private static final int LIMIT = 1000;
+
+    private static final Comparator<JournalRecord> ORDER =
+            Comparator.comparing(JournalRecord::at)
+                    .thenComparing(JournalRecord::member)
+                    .thenComparingLong(JournalRecord::sequence);
+
+    /// Housekeeping and intermediate steps, which do not explain the state of a member.
+    private static final Set<Rule> ROUTINE =
+            Set.of(
+                    Rule.GUARD,
+                    Rule.GUARD_OFF_IN_PAUSE,
+                    Rule.PUBLISH_STATUS,
+                    Rule.SYNC_SLOTS,
+                    Rule.PROVE_LOGICAL_SLOTS,
+                    Rule.ASK_PEERS,
+                    Rule.ASK_SUCCESSORS,
+                    Rule.ASK_CANDIDATE,
+                    Rule.ASK_CONSENT,
+                    Rule.ASK_VOTES);
+
+    /// Reads the journals. Each journal that is not available causes a warning.
+    public static ClusterJournal read(
+            ClusterAccess access, GroupView view, List<MemberStatus> members) {
+        List<JournalRecord> records = new ArrayList<>();
+        Set<MemberName> unreachable = new HashSet<>();
+        boolean complete = true;
+        for (MemberStatus member : members) {
+            RestReply reply = access.api().get(member, "journal?limit=" + LIMIT);
+            String problem = addRecords(member, reply, records);
+            if (problem != null) {
+                complete = false;
+                access.progress()
+                        .warning("no journal from %s: %s".formatted(member.name(), problem));
+            }
+            if (!(reply instanceof RestReply.Answered)) {
+                unreachable.add(member.name());
+            }
+        }
+        records.sort(ORDER);
+        return new ClusterJournal(view, members, records, unreachable, complete);
+    }
+
+    /// Returns the reason if the reply contains no journal, otherwise null.
+    private static @Nullable String addRecords(
+            MemberStatus member, RestReply reply, List<JournalRecord> records) {
+        if (!(reply instanceof RestReply.Answered(int status, String body))) {
+            return reply.details();
+        }
+        if (status != 200) {
+            return "HTTP status %d; only Tamada members have a journal".formatted(status);
+        }
+        try {
+            records.addAll(JournalRecord.parse(member.name().value(), body));
+            return null;
+        } catch (JsonException e) {
+            return "the response is not a valid journal";
+        }
+    }
+
+    /// The records from a given time on. The newest record of each member is always included,
+    /// because it still applies.
+    public List<JournalRecord> since(Instant from) {
+        Map<String, JournalRecord> newest = new HashMap<>();
+        records.forEach(
+                r -> newest.merge(r.member(), r, (a, b) -> b.sequence() > a.sequence() ? b : a));
+        return records.stream()
+                .filter(r -> !r.at().isBefore(from) || newest.containsValue(r))
+                .toList();
+    }
+
+    /// The latest decisions of a member, oldest first: at most `limit`, one for each rule, without
+    /// routine ones.
+    public List<JournalRecord> latest(MemberStatus member, int limit) {
+        Map<String, JournalRecord> byRule = new LinkedHashMap<>();
+        for (JournalRecord each : records.reversed()) {
+            if (byRule.size() < limit
+                    && each.member().equals(member.name().value())
+                    && !each.isAnyOf(ROUTINE)) {
+                byRule.putIfAbsent(each.rule(), each);
+            }
+        }
+        return List.copyOf(byRule.values()).reversed();
+    }
+
+    /// Why a member is not healthy, apart from its alarm; null if there is no such reason.
+    public @Nullable String problem(MemberStatus member) {
+        if (unreachable.contains(member.name())) {
+            return "its REST API is unreachable";
+        }
+        if (!member.isRunning()) {
+            return "its state is '%s'".formatted(member.state());
+        }
+        boolean mustStream =
+                view.leaderName() != null && !view.isLeader(member) && !member.tags().noStream();
+        return mustStream && !"streaming".equals(member.replicationState())
+                ? "it does not report streaming replication"
+                : null;
+    }
+}

@@ -1,0 +1,120 @@
+package io.tamada.client.internal.sql;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.internal.UrlAddress;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/// Runs SQL on one server over a new connection. The JDBC driver is loaded from the class path.
+public record SqlClient(
+        @Nullable String database, @Nullable String user, @Nullable String password) {
+
+    private static final String CONNECT_SECONDS = "5";
+    private static final Result.Rows NOTHING = new Result.Rows(List.of(), List.of());
+
+    /// The result of a statement.
+    public sealed interface Result {
+        /// The rows of the last statement; no columns if it returned no result set.
+        record Rows(List<String> columns, List<List<@Nullable Object>> rows) implements Result {}
+
+        /// @param code the SQLSTATE, or the error message if there is none
+        record Failed(String code) implements Result {}
+
+        /// The member does not exist or does not have the requested role.
+        record NoConnection() implements Result {}
+    }
+
+    /// @param recovery the required result of `pg_is_in_recovery()`; null for any
+    public Result run(UrlAddress address, String sql, @Nullable Boolean recovery) {
+        try (Connection connection = connect(address)) {
+            if (recovery != null && !recovery.equals(isInRecovery(connection))) {
+                return new Result.NoConnection();
+            }
+            return execute(connection, sql);
+        } catch (SQLException e) {
+            if ("08001".equals(e.getSQLState()) && DriverManager.drivers().findAny().isEmpty()) {
+                throw new ClientException(
+                        "No PostgreSQL driver is installed: add the jar 'postgresql' to the class path");
+            }
+            return new Result.Failed(String.valueOf(e.getMessage()).replace('\n', ' '));
+        }
+    }
+
+    /// Opens a new connection, which the caller must close.
+    public Connection connect(UrlAddress address) throws SQLException {
+        return DriverManager.getConnection(url(address), properties());
+    }
+
+    private String url(UrlAddress address) {
+        return "jdbc:postgresql://" + address + "/" + (database == null ? "" : database);
+    }
+
+    private Properties properties() {
+        Properties properties = new Properties();
+        properties.setProperty("connectTimeout", CONNECT_SECONDS);
+        properties.setProperty("loginTimeout", CONNECT_SECONDS);
+        properties.setProperty("ApplicationName", "Patroni ctl");
+        if (user != null) {
+            properties.setProperty("user", user);
+        }
+        if (password != null) {
+            properties.setProperty("password", password);
+        }
+        return properties;
+    }
+
+    private static boolean isInRecovery(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {
+            return rows.next() && rows.getBoolean(1);
+        }
+    }
+
+    /// With several statements, the rows of the last one are returned.
+    private static Result execute(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement()) {
+            Result.Rows last = NOTHING;
+            boolean hasRows = statement.execute(sql);
+            while (hasRows || statement.getUpdateCount() >= 0) {
+                last = hasRows ? rows(statement) : NOTHING;
+                hasRows = statement.getMoreResults();
+            }
+            return last;
+        } catch (SQLException e) {
+            return new Result.Failed(
+                    Objects.requireNonNullElse(e.getSQLState(), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static Result.Rows rows(Statement statement) throws SQLException {
+        try (ResultSet rows = statement.getResultSet()) {
+            return table(rows);
+        }
+    }
+
+    private static Result.Rows table(ResultSet rows) throws SQLException {
+        ResultSetMetaData meta = rows.getMetaData();
+        List<String> titles = new ArrayList<>();
+        for (int i = 1; i <= meta.getColumnCount(); i++) {
+            titles.add(meta.getColumnLabel(i));
+        }
+        List<List<@Nullable Object>> all = new ArrayList<>();
+        while (rows.next()) {
+            List<@Nullable Object> row = new ArrayList<>();
+            for (int i = 1; i <= titles.size(); i++) {
+                row.add(SqlValues.of(rows, i));
+            }
+            all.add(row);
+        }
+        return new Result.Rows(titles, all);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.client.internal.chaos;
+
+import org.jspecify.annotations.NullMarked;

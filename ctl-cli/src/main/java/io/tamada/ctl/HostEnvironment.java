@@ -1,0 +1,32 @@
+package io.tamada.ctl;
+
+import io.tamada.client.internal.Pauses;
+import io.tamada.ctl.terminal.Console;
+import io.tamada.ha.time.TimeSource;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that the tool uses from its host, so that tests can replace it.
+///
+/// @param environment the environment variables
+/// @param home the user's home directory
+/// @param zone the user's time zone
+/// @param stores the class loader for DCS backends
+public record HostEnvironment(
+        Console console,
+        Map<String, String> environment,
+        Path home,
+        TimeSource time,
+        ZoneId zone,
+        Pauses pauses,
+        ClassLoader stores) {
+
+    /// The value of a variable; null if it is unset or empty, because environment files often
+    /// define empty variables.
+    public static @Nullable String variable(Map<String, String> environment, String name) {
+        String value = environment.get(name);
+        return value == null || value.isEmpty() ? null : value;
+    }
+}

@@ -1,5 +1,0 @@
-/// `tamadactl chaos`: faults for test clusters.
-@NullMarked
-package io.tamada.ctl.chaos;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.tamada.ctl.output;
+
+import io.tamada.ctl.CtlError;
+import io.tamada.dcs.Timestamps;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Parses and formats timestamps and durations.
+public final class TimeText {
+
+    private static final Pattern OFFSET =
+            Pattern.compile(".*:\\d{2}.*?([-+]\\d{2})(?::?(\\d{2}))?\\s*$");
+    private static final Pattern AGE = Pattern.compile("(\\d+)\\s*(s|min|m|h|d)?");
+
+    private TimeText() {}
+
+    /// `2026-11-23 18:03:47`, in the operator's zone.
+    public static String seconds(Instant timestamp, ZoneId zone) {
+        return format("uuuu-MM-dd HH:mm:ss", timestamp.atZone(zone).toOffsetDateTime());
+    }
+
+    /// `2026-11-23 18:03:47.19800`, in the operator's zone.
+    public static String precise(Instant timestamp, ZoneId zone) {
+        return format("uuuu-MM-dd HH:mm:ss.SSSSS", timestamp.atZone(zone).toOffsetDateTime());
+    }
+
+    /// The time one hour from now, as an example for a prompt.
+    public static String example(Instant now, ZoneId zone) {
+        return format(
+                "uuuu-MM-dd'T'HH:mm",
+                now.plus(Duration.ofHours(1)).atZone(zone).toOffsetDateTime());
+    }
+
+    private static String format(String pattern, OffsetDateTime timestamp) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ROOT).format(timestamp);
+    }
+
+    /// Parses a scheduled time. A time without a zone is in the user's zone.
+    ///
+    /// @return null for an empty text or `now`
+    /// @throws CtlError if the text is invalid
+    public static @Nullable OffsetDateTime schedule(String text, ZoneId zone) {
+        String trimmed = text.strip();
+        if (trimmed.isEmpty() || trimmed.equalsIgnoreCase("now")) {
+            return null;
+        }
+        if (Timestamps.lacksZone(trimmed)) {
+            return LocalDateTime.ofInstant(parsed(trimmed + " +00:00", text), ZoneOffset.UTC)
+                    .atZone(zone)
+                    .toOffsetDateTime();
+        }
+        return parsed(trimmed, text).atOffset(offset(trimmed));
+    }
+
+    private static Instant parsed(String complete, String asWritten) {
+        return Timestamps.parse(complete)
+                .orElseThrow(() ->
+                        new CtlError(
+                                "Unable to parse scheduled timestamp (%s). It should be in an unambiguous format (e.g. ISO 8601)"
+                                        .formatted(asWritten)));
+    }
+
+    /// Keeps the given offset, so that the schedule is displayed as it was entered.
+    private static ZoneOffset offset(String text) {
+        Matcher m = OFFSET.matcher(text);
+        if (!m.matches()) {
+            return ZoneOffset.UTC;
+        }
+        String minutes = m.group(2);
+        return ZoneOffset.of(m.group(1) + ":" + (minutes == null ? "00" : minutes));
+    }
+
+    /// Parses a duration such as `90`, `30min`, `1h` or `2d`; the default unit is seconds.
+    public static Duration span(String text) {
+        Matcher m = AGE.matcher(text.strip());
+        if (!m.matches()) {
+            throw new CtlError(
+                    "Invalid duration '%s'; use for example 90s, 30min, 1h or 2d".formatted(text));
+        }
+        long number = Long.parseLong(m.group(1));
+        return switch (m.group(2)) {
+            case "min", "m" -> Duration.ofMinutes(number);
+            case "h" -> Duration.ofHours(number);
+            case "d" -> Duration.ofDays(number);
+            case null, default -> Duration.ofSeconds(number);
+        };
+    }
+}

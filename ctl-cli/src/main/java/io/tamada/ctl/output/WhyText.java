@@ -1,0 +1,106 @@
+package io.tamada.ctl.output;
+
+import io.tamada.client.internal.journal.ClusterJournal;
+import io.tamada.client.internal.journal.JournalRecord;
+import io.tamada.client.internal.journal.JournalSummary;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The one-screen output of `why`.
+public record WhyText(ClusterJournal journal, ZoneId zone) {
+
+    /// These limits keep the output within 24 lines for three members.
+    private static final int REASONS_MAX = 2;
+
+    private static final int MEMBER_DECISIONS_MAX = 6;
+
+    /// The leader, followed by one line for each unhealthy member.
+    public List<String> answer() {
+        JournalSummary summary = JournalSummary.of(journal);
+        MemberName leader = journal.view().leaderName();
+        String since =
+                summary.since() == null ? "" : " since " + TimeText.seconds(summary.since(), zone);
+        String reason = summary.reason().isEmpty() ? "" : " (" + summary.reason() + ")";
+        List<String> lines = new ArrayList<>();
+        lines.add((leader == null ? "No leader" : "Leader: " + leader) + since + reason);
+        List<String> problems = problems();
+        lines.addAll(
+                problems.isEmpty() && leader != null
+                        ? List.of("All registered members are healthy")
+                        : problems);
+        if (journal.view().settings().paused()) {
+            lines.add("Maintenance mode: on");
+        }
+        return lines;
+    }
+
+    /// The answer, the decisions that led to it, and the latest decision of each member.
+    public List<String> cluster() {
+        List<String> lines = answer();
+        section(lines, "Key decisions:", JournalSummary.of(journal).decisions(), REASONS_MAX);
+        List<JournalRecord> latest =
+                journal.members().stream().flatMap(m -> journal.latest(m, 1).stream()).toList();
+        // Without a leader, the reasons explain why each member does not take over.
+        section(
+                lines,
+                "Latest decision of each member:",
+                latest,
+                journal.view().leaderName() == null ? REASONS_MAX : 0);
+        return lines;
+    }
+
+    /// The health and the latest decisions of one member.
+    public List<String> member(MemberStatus member) {
+        List<String> lines = problems();
+        if (lines.isEmpty()) {
+            lines.add(member.name() + " is healthy");
+        }
+        section(
+                lines,
+                "Latest decisions:",
+                journal.latest(member, MEMBER_DECISIONS_MAX),
+                REASONS_MAX);
+        return lines;
+    }
+
+    private List<String> problems() {
+        List<String> lines = new ArrayList<>(Footer.alarms(journal.members()));
+        for (MemberStatus member : journal.members()) {
+            String problem = journal.problem(member);
+            if (member.alarm() == null && problem != null) {
+                lines.add(member.name() + " is not healthy: " + problem);
+            }
+        }
+        return lines;
+    }
+
+    private void section(
+            List<String> lines, String title, List<JournalRecord> records, int reasonsMax) {
+        if (!records.isEmpty()) {
+            lines.addAll(List.of("", title));
+        }
+        for (JournalRecord each : records) {
+            lines.add(
+                    "  %s  %s: [%s] %s"
+                            .formatted(
+                                    TimeText.seconds(each.at(), zone),
+                                    each.member(),
+                                    each.rule(),
+                                    firstLine(each.decision())));
+            int shown = Math.min(reasonsMax, each.because().size());
+            int omitted = each.because().size() - shown;
+            for (int i = 0; i < shown; i++) {
+                String more = i == shown - 1 && omitted > 0 ? " (and " + omitted + " more)" : "";
+                lines.add("      " + firstLine(each.because().get(i)) + more);
+            }
+        }
+    }
+
+    /// A decision can quote the output of a failed command.
+    private static String firstLine(String text) {
+        return text.lines().findFirst().orElse("");
+    }
+}

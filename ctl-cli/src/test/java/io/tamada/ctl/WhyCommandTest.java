@@ -1,0 +1,140 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Uses journals that three real members recorded during a bootstrap by pg1 and a switchover to
+/// pg2.
+class WhyCommandTest {
+
+    private static final String REQUEST = "GET /journal?limit=1000";
+    private static final List<String> NAMES = List.of("pg0", "pg1", "pg2");
+
+    @TempDir Path home;
+    private Bench bench;
+    private final Map<String, FakeMembers> members = new HashMap<>();
+
+    @BeforeEach
+    void start() throws IOException {
+        bench = new Bench(home).key("leader", "pg2");
+        bench.time.setWall(Instant.parse("2026-12-26T06:12:30Z"));
+        for (String name : NAMES) {
+            members.put(name, new FakeMembers());
+            publish(name, "\"state\":\"running\",\"replication_state\":\"streaming\"");
+        }
+        serve(journal -> journal);
+    }
+
+    @AfterEach
+    void stop() {
+        members.values().forEach(FakeMembers::close);
+        bench.close();
+    }
+
+    private FakeMembers member(String name) {
+        return Objects.requireNonNull(members.get(name));
+    }
+
+    private void publish(String name, String fields) {
+        bench.key(
+                "members/" + name, "{\"api_url\":\"%s\",%s}".formatted(member(name).url(), fields));
+    }
+
+    private void serve(UnaryOperator<String> edit) throws IOException {
+        for (String name : NAMES) {
+            String journal =
+                    Files.readString(Path.of("src/test/resources/journals", name + ".json"));
+            member(name).answer(REQUEST, 200, edit.apply(journal));
+        }
+    }
+
+    @Test
+    void theSummaryFitsOneScreenAndDoesNotExpire() {
+        String summary = bench.run("why").out();
+        Golden.check("why-summary", summary);
+        bench.time.setWall(Instant.parse("2027-01-31T00:00:00Z"));
+        assertThat(bench.run("why").out()).isEqualTo(summary);
+    }
+
+    @Test
+    void theListingOptionsShowEveryEntry() {
+        String all = bench.run("why --all").out();
+        assertThat(all).startsWith("Leader: pg2 since ").hasLineCount(180);
+        assertThat(bench.run("why --since 1d").out()).isEqualTo(all);
+        assertThat(bench.run("why --seen").out()).contains("    Seen: ", "Rule: bootstrap_lead");
+        assertThat(bench.run("why --since 1min").out()).contains("Rule: hand_over");
+        assertThat(bench.run("why --since 45s").out()).doesNotContain("Rule: bootstrap_lead");
+    }
+
+    @Test
+    void theSelectionDoesNotDependOnSentences() throws IOException {
+        serve(journal -> journal.replaceAll("\"decision\": \"[^\"]*\"", "\"decision\": \"x\""));
+        assertThat(bench.run("why").out())
+                .contains("(switchover from pg1)", "pg1: [hand_over] x", "pg2: [promote] x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"why", "why --member pg1"})
+    void theWorstCaseFitsOneScreen(String command) throws IOException {
+        serve(journal ->
+                journal.replace(
+                        "\"because\": []", "\"because\": [\"a\\nb\", \"c\", \"d\", \"e\"]"));
+        bench.key("config", "{\"pause\":true}");
+        NAMES.forEach(name -> publish(name, "\"state\":\"stopped\",\"alarm\":\"disk full\""));
+        assertThat(bench.run(command).out().lines())
+                .hasSizeLessThanOrEqualTo(24)
+                .contains("ALARM, pg1: disk full");
+    }
+
+    @Test
+    void withoutALeaderEachMemberGivesItsReasons() {
+        try (Bench leaderless = new Bench(home)) {
+            leaderless.key("members/pg1", "{\"api_url\":\"API\",\"state\":\"running\"}");
+            leaderless.members.answer(
+                    REQUEST,
+                    200,
+                    """
+                    [{"at": "2026-11-23T17:59:00Z", "rule": "too_few_votes", "decision": "not taking over", "because": ["pg2 did not vote"]},
+                     {"at": "2026-11-23T17:59:01Z", "rule": "ask_votes", "decision": "requesting votes"}]
+                    """);
+            assertThat(leaderless.run("why").out())
+                    .startsWith("No leader\n")
+                    .contains("pg1: [too_few_votes] not taking over\n      pg2 did not vote\n");
+        }
+    }
+
+    @Test
+    void unhealthyMembersFollowTheLeader() {
+        publish("pg0", "\"state\":\"running\"");
+        bench.key("members/pg1", "{\"state\":\"running\"}");
+        assertThat(bench.run("why").out().lines().limit(3))
+                .containsExactly(
+                        "Leader: pg2 since 2026-12-26 06:11:59 (requested switchover or failover)",
+                        "pg0 is not healthy: it does not report streaming replication",
+                        "pg1 is not healthy: its REST API is unreachable");
+    }
+
+    @Test
+    void theHistoryDatesALeaderWithoutAJournal() {
+        member("pg2").answer(REQUEST, 503, "{}");
+        bench.key(
+                "history",
+                "[[1,83886240,\"no recovery target specified\",\"2026-12-26T06:11:58+00:00\",\"pg2\"]]");
+        assertThat(bench.run("why").out()).startsWith("Leader: pg2 since 2026-12-26 06:11:58 (");
+    }
+}

@@ -1,0 +1,93 @@
+package io.tamada.ctl.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.client.internal.chaos.ChaosFault;
+import io.tamada.client.internal.chaos.ChaosReport;
+import io.tamada.client.internal.chaos.ChaosRun;
+import io.tamada.ctl.Bench;
+import io.tamada.ctl.Golden;
+import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ctl.output.VerdictText;
+import io.tamada.ctl.terminal.Colors;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChaosCommandTest {
+
+    @TempDir Path home;
+    private Bench bench;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair();
+    }
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    @Test
+    void onlyTestClustersAreTouched() {
+        Bench.Ran ran = bench.run("chaos batman --force");
+        assertThat(ran.err()).startsWith("Error: batman is not marked as a test cluster.");
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(bench.members.requests()).isEmpty();
+    }
+
+    @Test
+    void itAsksFirst() {
+        bench.key("config", "{\"chaos\":\"allowed\"}");
+        Bench.Ran ran = bench.run("chaos batman switchover", "n");
+        assertThat(ran.out())
+                .contains("Are you sure you want to inject these faults into batman? [y/N]: ");
+        assertThat(ran.err()).isEqualTo("Error: Aborted chaos\n");
+    }
+
+    @Test
+    void anUnknownFaultIsAnError() {
+        bench.key("config", "{\"chaos\":\"allowed\"}");
+        Bench.Ran ran = bench.run("chaos batman earthquake");
+        assertThat(ran.err())
+                .startsWith(
+                        "Error: Unknown fault 'earthquake'; valid faults are switchover, restart,")
+                .hasLineCount(1);
+        assertThat(ran.code()).isEqualTo(1);
+    }
+
+    @Test
+    void theReport() {
+        List<ChaosRun.Result> results =
+                List.of(
+                        new ChaosRun.Result(
+                                ChaosFault.SWITCHOVER,
+                                "pg0",
+                                "pg1",
+                                Duration.ofMillis(310),
+                                0,
+                                Duration.ofSeconds(4)),
+                        new ChaosRun.Result(
+                                ChaosFault.KILL_MEMBER,
+                                "pg1",
+                                null,
+                                Duration.ofSeconds(200),
+                                12,
+                                null));
+        Golden.check(
+                "chaos",
+                OutputFormat.PRETTY.render(ChaosCommand.table(results, true), "", false)
+                        + VerdictText.text(
+                                new ChaosReport(results, Duration.ofMillis(20), true).verdicts(),
+                                Colors.NONE));
+        assertThat(OutputFormat.JSON.render(ChaosCommand.table(results, false), "", false))
+                .contains(
+                        "\"Hit\": \"pg1\", \"Then leads\": \"nobody\"",
+                        "\"Whole after\": \"never\"");
+    }
+}

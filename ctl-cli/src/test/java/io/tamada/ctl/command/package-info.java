@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.ctl.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tamada.ctl.output;
-
-import org.jspecify.annotations.NullMarked;
