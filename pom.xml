@@ -55,6 +55,7 @@
     <module>simulator</module>
     <module>benchmarks</module>
     <module>harness</module>
+    <module>dev</module>
     <module>examples/backends</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>

@@ -54,16 +54,13 @@ is_built() { [ -x dist/target/tamada/bin/tamada ] && [ -r "$build_stamp" ] && [ 
 # sources: a checksum of all that goes into the distribution. Times would not tell of files that went away, or came with an old one.
 sources() {
     find . \( -name .git -o -name target -o -path '*/src/test' \) -prune -o \
-        -type f \( -path '*/src/main*' -o -name pom.xml -o -path ./LICENSE \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
+        -type f \( -path '*/src/main*' -o -path './dev/*/*.java' -o -name pom.xml -o -path ./LICENSE \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
 
-# compile_tools FOLDER SOURCE...: compiles programs of dev/ into a folder that then holds all they need beside the distribution's lib/.
-compile_tools() {
-    local into=$1
-    shift
-    mkdir -p "$into"
-    cp -r "$repository"/{harness,testkit}/target/classes/io "$into"
-    "$JAVA_HOME/bin/javac" -proc:none -d "$into" -cp "$into:$repository/dist/target/tamada/lib/*" "$@"
+# copy_tools FOLDER: copies the classes of the programs in dev/, with all that they need beside the distribution's lib/.
+copy_tools() {
+    mkdir -p "$1"
+    cp -r "$repository"/{harness,testkit}/target/classes/io "$repository"/dev/target/classes/demo "$1"
 }
 
 # start_cache FOLDER: where the launcher in that unpacked distribution looks for the classes that a member needs.

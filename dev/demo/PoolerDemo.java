@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// `./demo --pooler`: pgbench through a PgBouncer beside each member, across switchovers and a rolling restart.
+/// `./demo --pooler`: pgbench through a PgBouncer beside each member, across switchovers and a
+/// rolling restart.
 final class PoolerDemo {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -32,7 +33,9 @@ final class PoolerDemo {
 
     /// @return whether no client saw an error
     boolean run(Path pgbouncer) throws IOException, InterruptedException {
-        screen.title(cluster.members().size() + " members, each with a PgBouncer in transaction pooling");
+        screen.title(
+                cluster.members().size()
+                        + " members, each with a PgBouncer in transaction pooling");
         for (Member member : cluster.members()) {
             PgBouncer pooler = new PgBouncer(pgbouncer, member, "pause_timeout: 10");
             Runtime.getRuntime().addShutdownHook(new Thread(pooler::close));
@@ -40,7 +43,10 @@ final class PoolerDemo {
         }
         cluster.start();
         cluster.awaitHealthy();
-        screen.await("every pooler reaches the primary", TIMEOUT, () -> poolers.stream().allMatch(PoolerDemo::answers));
+        screen.await(
+                "every pooler reaches the primary",
+                TIMEOUT,
+                () -> poolers.stream().allMatch(PoolerDemo::answers));
 
         List<Process> clients = new ArrayList<>();
         for (int i = 0; i < poolers.size(); i++) {
@@ -55,7 +61,10 @@ final class PoolerDemo {
         screen.title("summary");
         screen.say("transactions: " + micros.size());
         screen.say("client errors: " + errors);
-        screen.say("longest delay: " + micros.stream().mapToLong(Long::longValue).max().orElse(0) / 1000 + " ms");
+        screen.say(
+                "longest delay: "
+                        + micros.stream().mapToLong(Long::longValue).max().orElse(0) / 1000
+                        + " ms");
         return errors == 0 && !micros.isEmpty();
     }
 
@@ -68,10 +77,20 @@ final class PoolerDemo {
     }
 
     private Process pgbench(Member member, PgBouncer pooler) throws IOException {
-        Files.writeString(member.folder().resolve("load.sql"), "BEGIN;\nINSERT INTO written VALUES (-1);\nCOMMIT;\n\\sleep 10 ms\n");
-        Process process = pooler.client(Account.APPLICATION, "postgres", programs.resolve("pgbench").toString(), "-nl", "-c3", "-T900", "-fload.sql")
-                .redirectOutput(member.folder().resolve("pgbench.out").toFile())
-                .start();
+        Files.writeString(
+                member.folder().resolve("load.sql"),
+                "BEGIN;\nINSERT INTO written VALUES (-1);\nCOMMIT;\n\\sleep 10 ms\n");
+        Process process =
+                pooler.client(
+                                Account.APPLICATION,
+                                "postgres",
+                                programs.resolve("pgbench").toString(),
+                                "-nl",
+                                "-c3",
+                                "-T900",
+                                "-fload.sql")
+                        .redirectOutput(member.folder().resolve("pgbench.out").toFile())
+                        .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         return process;
     }
@@ -92,7 +111,8 @@ final class PoolerDemo {
     }
 
     /// SIGALRM ends pgbench as if its time were over, with its report.
-    private static long finish(Process pgbench, Member member) throws IOException, InterruptedException {
+    private static long finish(Process pgbench, Member member)
+            throws IOException, InterruptedException {
         new ProcessBuilder("sh", "-c", "kill -ALRM " + pgbench.pid()).start().waitFor();
         boolean ended = pgbench.waitFor(TIMEOUT);
         String output = Files.readString(member.folder().resolve("pgbench.out"));
@@ -108,7 +128,10 @@ final class PoolerDemo {
         List<Long> all = new ArrayList<>();
         for (Member member : cluster.members()) {
             try (Stream<Path> files = Files.list(member.folder())) {
-                for (Path log : files.filter(file -> file.getFileName().toString().startsWith("pgbench_log.")).toList()) {
+                for (Path log :
+                        files.filter(file ->
+                                        file.getFileName().toString().startsWith("pgbench_log."))
+                                .toList()) {
                     Files.readAllLines(log).stream()
                             .map(line -> line.split(" ", -1))
                             .filter(fields -> fields.length > 3 && fields[2].matches("\\d+"))

@@ -4,6 +4,7 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.Daemon;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Host;
+import io.tamada.harness.JsonTree;
 import io.tamada.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -51,15 +52,41 @@ final class EtcdStore implements Dcs {
 
     /// Whether the leader key is there, by the server's own word.
     boolean hasLeader(HttpClient http) throws IOException, InterruptedException {
-        byte[] key = ("/service/" + Cluster.SCOPE + "/leader").getBytes(StandardCharsets.UTF_8);
-        HttpRequest request = request("/v3/kv/range")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\": \"" + Base64.getEncoder().encodeToString(key) + "\"}"))
-                .build();
-        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new IOException("etcd doesn't tell who leads: " + answer.body());
+        return leaderKey(http).at("kvs").value() != null;
+    }
+
+    /// Returns just after the leader has renewed its lease: the worst time to lose it.
+    void awaitRenewal(Duration timeout) throws IOException, InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            String lease = leaderKey(http).at("kvs").items().getFirst().at("lease").text();
+            for (long before = Long.MAX_VALUE; System.nanoTime() - end < 0; Thread.sleep(20)) {
+                long left = Long.parseLong(call(http, "/v3/lease/timetolive", "ID", lease).at("TTL").text());
+                if (left > before) {
+                    // The leader publishes the renewal in its member key next.
+                    Thread.sleep(100);
+                    return;
+                }
+                before = left;
+            }
         }
-        return answer.body().contains("\"kvs\"");
+        throw new StepFailed("the leader did not renew its lease");
+    }
+
+    private JsonTree leaderKey(HttpClient http) throws IOException, InterruptedException {
+        byte[] key = ("/service/" + Cluster.SCOPE + "/leader").getBytes(StandardCharsets.UTF_8);
+        return call(http, "/v3/kv/range", "key", Base64.getEncoder().encodeToString(key));
+    }
+
+    private JsonTree call(HttpClient http, String path, String field, String value) throws IOException, InterruptedException {
+        HttpRequest request = request(path)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"" + field + "\": \"" + value + "\"}"))
+                .build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new IOException("etcd refused " + path + ": " + response.body());
+        }
+        return JsonTree.of(response.body());
     }
 
     private HttpRequest.Builder request(String path) {

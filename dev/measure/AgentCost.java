@@ -4,6 +4,7 @@ import io.tamada.harness.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,6 @@ import java.util.Optional;
 /// @param megabytes resident now
 record AgentCost(double seconds, double megabytes) {
 
-    private static final double TICKS_PER_SECOND = 100;
-
     static AgentCost of(Member member) throws IOException {
         List<ProcessHandle> own = new ArrayList<>(member.processes());
         own.removeAll(member.serverProcesses());
@@ -23,14 +22,14 @@ record AgentCost(double seconds, double megabytes) {
         double megabytes = 0;
         for (ProcessHandle process : own) {
             Path folder = Path.of("/proc", Long.toString(process.pid()));
-            String status = Files.readString(folder.resolve("stat"));
-            // Behind the name, which may contain anything.
-            List<String> fields = List.of(status.substring(status.lastIndexOf(')') + 2).split(" "));
-            seconds += (Long.parseLong(fields.get(11)) + Long.parseLong(fields.get(12))) / TICKS_PER_SECOND;
-            Optional<String> resident = Files.readAllLines(folder.resolve("status")).stream()
-                    .filter(line -> line.startsWith("VmRSS:"))
-                    .findFirst();
-            megabytes += resident.map(line -> Long.parseLong(line.replaceAll("[^0-9]", ""))).orElse(0L) / 1024.0;
+            seconds += process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e9;
+            Optional<String> resident =
+                    Files.readAllLines(folder.resolve("status")).stream()
+                            .filter(line -> line.startsWith("VmRSS:"))
+                            .findFirst();
+            megabytes +=
+                    resident.map(line -> Long.parseLong(line.replaceAll("[^0-9]", ""))).orElse(0L)
+                            / 1024.0;
         }
         return new AgentCost(seconds, megabytes);
     }

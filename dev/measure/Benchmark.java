@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Does the same to clusters of Patroni and of Tamada, and prints one table.
 ///
@@ -41,25 +42,39 @@ public final class Benchmark {
         this.contenders = contenders;
     }
 
-    /// @param arguments folder, Tamada's distribution, Patroni's programs, PostgreSQL's, etcd, the watched machine, the report's file; then
-    ///   `runs=`, `settle=` and `idle=` (seconds), `with=` (contenders), `idle-only`, `faults-only` or `fencing-only`, and `fact=` for what the report tells first
+    /// @param arguments folder, Tamada's distribution, Patroni's programs, PostgreSQL's, etcd, the
+    ///   watched machine, the report's file; then `runs=`, `settle=` and `idle=` (seconds), `with=`
+    ///   (contenders), `parts=`, and `fact=` for the lines at the top of the report
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path distribution = Path.of(arguments[1]);
         Flags flags = new Flags(List.of(arguments).subList(7, arguments.length));
         Path folder = Path.of(arguments[0]);
-        Benchmark benchmark = new Benchmark(
-                folder,
-                new Programs(distribution, Path.of(arguments[3]), Path.of(arguments[4]), Path.of(arguments[5])),
-                contenders(distribution, Path.of(arguments[2]), Files.createDirectories(folder.resolve("cache")), flags.list("with")));
+        Benchmark benchmark =
+                new Benchmark(
+                        folder,
+                        new Programs(
+                                distribution,
+                                Path.of(arguments[3]),
+                                Path.of(arguments[4]),
+                                Path.of(arguments[5])),
+                        contenders(
+                                distribution,
+                                Path.of(arguments[2]),
+                                Files.createDirectories(folder.resolve("cache")),
+                                flags.list("with")));
         Runtime.getRuntime().addShutdownHook(new Thread(benchmark::stopAll));
         int runs = Integer.parseInt(flags.value("runs").orElse("1"));
         benchmark.fillStartCache();
         for (int run = 1; run <= runs && !Thread.interrupted(); run++) {
-            if (!flags.has("fencing-only")) {
+            if (Stream.of("idle", "requests", "recovery", "failover", "dcs")
+                    .anyMatch(part -> wants(flags, part))) {
                 benchmark.run(run, run == 1, flags);
             }
-            if (!flags.has("idle-only") && !flags.has("faults-only")) {
+            if (run == 1 && wants(flags, "load")) {
+                benchmark.underLoad();
+            }
+            if (wants(flags, "fencing")) {
                 benchmark.margins(run);
             }
         }
@@ -69,7 +84,8 @@ public final class Benchmark {
         System.exit(benchmark.problems.isEmpty() ? 0 : 1);
     }
 
-    private static List<Contender> contenders(Path distribution, Path patroni, Path cache, List<String> names) {
+    private static List<Contender> contenders(
+            Path distribution, Path patroni, Path cache, List<String> names) {
         Host cached = Host.LOOPBACK.below("env", "TAMADA_START_CACHE=" + cache);
         Software tamada = Software.tamada(distribution);
         Map<String, Contender> all = new LinkedHashMap<>();
@@ -82,20 +98,27 @@ public final class Benchmark {
                         false,
                         Host.LOOPBACK));
         all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false, cached));
-        all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false, cached));
-        all.put("embedded", new Contender("Tamada, embedded store", tamada, Timings.DEFAULT, true, Host.LOOPBACK));
+        all.put(
+                "fast",
+                new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false, cached));
+        all.put(
+                "embedded",
+                new Contender(
+                        "Tamada, embedded DCS", tamada, Timings.DEFAULT, true, Host.LOOPBACK));
         return all.entrySet().stream()
                 .filter(each -> names.isEmpty() || names.contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
     }
 
-    /// The build's cache of classes is that of a member with the embedded store. Those on etcd get theirs as users do: by a first run.
+    /// The build's cache of classes is that of a member with the embedded DCS. Those on etcd get
+    /// theirs as users do: by a first run.
     private void fillStartCache() throws IOException {
         for (Contender contender : contenders) {
             if (!contender.isEmbedded() && !contender.software().isPatroni()) {
                 screen.title("a first run leaves its classes in TAMADA_START_CACHE");
-                try (LonePrimary first = new LonePrimary(contender, folder.resolve("first"), programs, false)) {
+                try (LonePrimary first =
+                        new LonePrimary(contender, folder.resolve("first"), programs, false)) {
                     first.start(screen);
                     first.stopInOrder();
                 }
@@ -104,11 +127,40 @@ public final class Benchmark {
         }
     }
 
+    private static boolean wants(Flags flags, String part) {
+        return flags.list("parts").isEmpty() || flags.list("parts").contains(part);
+    }
+
+    private void underLoad() throws IOException, InterruptedException {
+        for (Contender contender : contenders) {
+            if (!contender.isEmbedded()) {
+                Path own =
+                        Files.createDirectories(
+                                folder.resolve("run-load-" + contenders.indexOf(contender)));
+                running.put(
+                        contender,
+                        new Trial(
+                                contender,
+                                own,
+                                programs,
+                                screen,
+                                "shared_buffers: 1GB",
+                                "max_wal_size: 4GB"));
+                play(contender, Trial::switchOverUnderLoad);
+                stop(contender);
+            }
+        }
+    }
+
     private void margins(int run) throws InterruptedException {
         for (Contender contender : contenders) {
             try {
                 if (!contender.isEmbedded()) {
-                    Margins.measure(contender, folder.resolve("run" + run + "-" + contenders.indexOf(contender)), programs, screen);
+                    Margins.measure(
+                            contender,
+                            folder.resolve("run" + run + "-" + contenders.indexOf(contender)),
+                            programs,
+                            screen);
                 }
             } catch (StepFailed | IOException e) {
                 failed(contender, e);
@@ -116,27 +168,37 @@ public final class Benchmark {
         }
     }
 
-    private void run(int number, boolean first, Flags flags) throws IOException, InterruptedException {
+    private void run(int number, boolean first, Flags flags)
+            throws IOException, InterruptedException {
         for (Contender contender : contenders) {
             if (first || !contender.isEmbedded()) {
-                Path own = Files.createDirectories(folder.resolve("run" + number + "-" + contenders.indexOf(contender)));
+                Path own =
+                        Files.createDirectories(
+                                folder.resolve(
+                                        "run" + number + "-" + contenders.indexOf(contender)));
                 running.put(contender, new Trial(contender, own, programs, screen));
                 play(contender, Trial::start);
             }
         }
-        if (first && !flags.has("faults-only")) {
-            idle(Integer.parseInt(flags.value("settle").orElse("60")), Integer.parseInt(flags.value("idle").orElse("60")));
+        if (first && wants(flags, "idle")) {
+            idle(
+                    Integer.parseInt(flags.value("settle").orElse("60")),
+                    Integer.parseInt(flags.value("idle").orElse("60")));
         }
-        if (!flags.has("idle-only")) {
-            for (Contender contender : List.copyOf(running.keySet())) {
-                if (first && !flags.has("faults-only")) {
-                    play(contender, Trial::ask);
-                }
-                if (!contender.isEmbedded()) {
-                    play(contender, Trial::suffer);
-                }
-                stop(contender);
+        for (Contender contender : List.copyOf(running.keySet())) {
+            if (first && wants(flags, "requests")) {
+                play(contender, Trial::ask);
             }
+            if (!contender.isEmbedded() && wants(flags, "recovery")) {
+                play(contender, Trial::recover);
+            }
+            if (!contender.isEmbedded() && wants(flags, "failover")) {
+                play(contender, Trial::failOver);
+            }
+            if (!contender.isEmbedded() && wants(flags, "dcs")) {
+                play(contender, Trial::loseStore);
+            }
+            stop(contender);
         }
         stopAll();
     }
@@ -163,7 +225,12 @@ public final class Benchmark {
 
     /// All at once: what each takes is told apart, and they take little.
     private void idle(int settleSeconds, int seconds) throws IOException, InterruptedException {
-        screen.title("all are left alone for " + settleSeconds + " s, then watched for " + seconds + " s");
+        screen.title(
+                "all are left alone for "
+                        + settleSeconds
+                        + " s, then watched for "
+                        + seconds
+                        + " s");
         Thread.sleep(settleSeconds * 1000L);
         Map<Trial, Trial.Usage> before = new LinkedHashMap<>();
         for (Trial trial : running.values()) {
@@ -199,17 +266,29 @@ public final class Benchmark {
                 .filter(each -> each.startsWith("fact="))
                 .forEach(fact -> text.append("* ").append(fact.substring(5)).append('\n'));
         problems.forEach(problem -> text.append("* FAILED: ").append(problem).append('\n'));
-        text.append("\n| What |");
-        contenders.forEach(contender -> text.append(' ').append(contender.title()).append(", ").append(timings(contender)).append(" |"));
-        boolean compares = contenders.size() > 1;
-        text.append(compares ? " first : second |\n|---|" : "\n|---|").append("---|".repeat(contenders.size() + (compares ? 1 : 0))).append('\n');
+        text.append("\n| Measurement |");
+        contenders.forEach(contender ->
+                text.append(' ')
+                        .append(contender.title())
+                        .append(", ")
+                        .append(timings(contender))
+                        .append(" |"));
+        boolean compares =
+                contenders.size() > 1
+                        && contenders.getFirst().software().isPatroni()
+                        && contenders.get(1).timings().equals(Timings.DEFAULT);
+        text.append(compares ? " Ratio | Budget |\n|---|" : "\n|---|")
+                .append("---|".repeat(contenders.size() + (compares ? 2 : 0)))
+                .append('\n');
         for (Measure measure : Measure.values()) {
-            if (contenders.stream().allMatch(contender -> Double.isNaN(contender.median(measure)))) {
+            if (contenders.stream()
+                    .allMatch(contender -> Double.isNaN(contender.median(measure)))) {
                 continue;
             }
             text.append("| ").append(measure.text()).append(" |");
-            contenders.forEach(contender -> text.append(' ').append(contender.cell(measure)).append(" |"));
-            text.append(compares ? ' ' + ratio(measure) + " |\n" : "\n");
+            contenders.forEach(
+                    contender -> text.append(' ').append(contender.cell(measure)).append(" |"));
+            text.append(compares ? ' ' + comparison(measure) + " |\n" : "\n");
         }
         return text.toString();
     }
@@ -219,10 +298,14 @@ public final class Benchmark {
         return timings.ttl() + "/" + timings.loopWait() + "/" + timings.retryTimeout();
     }
 
-    /// Of the first two.
-    private String ratio(Measure measure) {
-        double one = contenders.get(0).median(measure);
-        double other = contenders.get(1).median(measure);
-        return Double.isFinite(one / other) ? "%.3g : 1".formatted(one / other) : "";
+    /// Tamada's result divided by Patroni's, and the budget.
+    private String comparison(Measure measure) {
+        double patroni = contenders.get(0).median(measure);
+        double tamada = contenders.get(1).median(measure);
+        String ratio =
+                Double.isFinite(tamada / patroni) && tamada != 0
+                        ? "%.3g".formatted(tamada / patroni)
+                        : "";
+        return ratio + " | " + measure.budget().judge(patroni, tamada);
     }
 }

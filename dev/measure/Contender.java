@@ -54,13 +54,18 @@ final class Contender {
         System.out.println("   " + title + ": " + what.text() + ": " + what.show(value));
     }
 
-    /// NaN when there is none.
+    /// NaN when there is none. Lost rows are added up instead.
     double median(Measure what) {
         List<Double> sorted = results.getOrDefault(what, List.of()).stream().sorted().toList();
         int middle = sorted.size() / 2;
+        if (what == Measure.OTHERS_LOST && !sorted.isEmpty()) {
+            return sorted.stream().mapToDouble(rows -> rows).sum();
+        }
         return sorted.isEmpty()
                 ? Double.NaN
-                : sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+                : sorted.size() % 2 == 1
+                        ? sorted.get(middle)
+                        : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
     }
 
     /// The median, and in brackets from where to where the values go when there are several.
@@ -70,13 +75,22 @@ final class Contender {
             return "–";
         }
         String median = what.show(median(what));
-        String range = values.stream()
-                .sorted()
-                .map(what::show)
-                .distinct()
-                .collect(Collectors.collectingAndThen(Collectors.toList(), all -> all.size() < 2
-                        ? ""
-                        : " (" + all.getFirst().split(" ")[0] + "–" + all.getLast().split(" ")[0] + ")"));
-        return median + range;
+        String range =
+                values.stream()
+                        .sorted()
+                        .map(what::show)
+                        .distinct()
+                        .collect(
+                                Collectors.collectingAndThen(
+                                        Collectors.toList(),
+                                        all ->
+                                                all.size() < 2
+                                                        ? ""
+                                                        : " ("
+                                                                + all.getFirst().split(" ")[0]
+                                                                + "–"
+                                                                + all.getLast().split(" ")[0]
+                                                                + ")"));
+        return what == Measure.OTHERS_LOST ? median : median + range;
     }
 }

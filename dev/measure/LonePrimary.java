@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A cluster of one member that is written to, with an etcd server of its own. Nobody takes its lease, so the expiry can be seen.
+/// A cluster of one member that is written to, with an etcd server of its own. Nobody takes its
+/// lease, so the expiry can be seen.
 final class LonePrimary implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -46,19 +47,29 @@ final class LonePrimary implements AutoCloseable {
     }
 
     /// @param watched with a watchdog in the place of the lease guard
-    LonePrimary(Contender contender, Path folder, Benchmark.Programs programs, boolean watched) throws IOException {
+    LonePrimary(Contender contender, Path folder, Benchmark.Programs programs, boolean watched)
+            throws IOException {
         this.watched = watched;
-        etcd = new EtcdStore(Files.createDirectories(folder.resolve("etcd")), programs.etcd().toString(), Host.LOOPBACK);
+        etcd =
+                new EtcdStore(
+                        Files.createDirectories(folder.resolve("etcd")),
+                        programs.etcd().toString(),
+                        Host.LOOPBACK);
         way = new TcpProxy(etcd.port());
         String device = folder.resolve("watchdog").toString();
-        Host host = watched ? contender.host().below(programs.watchedMachine().toString(), device) : contender.host();
+        Host host =
+                watched
+                        ? contender.host().below(programs.watchedMachine().toString(), device)
+                        : contender.host();
         // The standard margin, unless it leaves too little of a short lease.
-        String watchdog = "watchdog: {mode: required, device: %s, safety_margin: %d}\nlease_guard: off\n"
-                .formatted(device, Math.min(5, contender.timings().ttl() / 5));
-        ClusterBuilder builder = new ClusterBuilder(folder, contender.software(), programs.postgres())
-                .hosts(List.of(host))
-                .dcs(new Behind(way, etcd))
-                .timings(contender.timings());
+        String watchdog =
+                "watchdog: {mode: required, device: %s, safety_margin: %d}\nlease_guard: off\n"
+                        .formatted(device, Math.min(5, contender.timings().ttl() / 5));
+        ClusterBuilder builder =
+                new ClusterBuilder(folder, contender.software(), programs.postgres())
+                        .hosts(List.of(host))
+                        .dcs(new Behind(way, etcd))
+                        .timings(contender.timings());
         cluster = (watched ? builder.settings(watchdog) : builder).build();
         member = cluster.members().getFirst();
         writer = new NodeWriter(member, 0);
@@ -69,7 +80,10 @@ final class LonePrimary implements AutoCloseable {
         etcd.start();
         screen.await("the store answers", PATIENCE, () -> etcd.requests().isPresent());
         cluster.start();
-        screen.await("it leads and is written to", PATIENCE, () -> writer.count() > 0 && cluster.primary().isPresent());
+        screen.await(
+                "it leads and is written to",
+                PATIENCE,
+                () -> writer.count() > 0 && cluster.primary().isPresent());
     }
 
     void cutFromStore() throws IOException {
@@ -79,9 +93,11 @@ final class LonePrimary implements AutoCloseable {
     void freezeAgent() throws IOException, InterruptedException {
         Stream<ProcessHandle> started = member.agent().stream();
         List<ProcessHandle> server = member.serverProcesses();
-        Injector.signal("STOP", (watched ? started.flatMap(ProcessHandle::children) : started)
-                .filter(process -> !server.contains(process))
-                .toList());
+        Injector.signal(
+                "STOP",
+                (watched ? started.flatMap(ProcessHandle::children) : started)
+                        .filter(process -> !server.contains(process))
+                        .toList());
     }
 
     boolean hasLease(HttpClient http) throws IOException, InterruptedException {

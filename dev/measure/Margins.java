@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// How long before the store lets its lease expire a primary acknowledges its last write, by who has to stop it.
+/// How long before the store lets its lease expire a primary acknowledges its last write, by who
+/// has to stop it.
 final class Margins {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
@@ -23,11 +24,20 @@ final class Margins {
     static void measure(Contender contender, Path stem, Benchmark.Programs programs, Screen screen)
             throws IOException, InterruptedException {
         screen.title(contender.title() + ": margins of fencing");
-        try (LonePrimary engine = new LonePrimary(contender, Path.of(stem + "-engine"), programs, false);
-                LonePrimary guard = new LonePrimary(contender, Path.of(stem + "-guard"), programs, false);
-                LonePrimary watchdog = new LonePrimary(contender, Path.of(stem + "-watchdog"), programs, true)) {
+        try (LonePrimary engine =
+                        new LonePrimary(contender, Path.of(stem + "-engine"), programs, false);
+                LonePrimary guard =
+                        new LonePrimary(contender, Path.of(stem + "-guard"), programs, false);
+                LonePrimary watchdog =
+                        new LonePrimary(contender, Path.of(stem + "-watchdog"), programs, true)) {
             Map<Measure, LonePrimary> all =
-                    Map.of(Measure.ENGINE_MARGIN, engine, Measure.GUARD_MARGIN, guard, Measure.WATCHDOG_MARGIN, watchdog);
+                    Map.of(
+                            Measure.ENGINE_MARGIN,
+                            engine,
+                            Measure.GUARD_MARGIN,
+                            guard,
+                            Measure.WATCHDOG_MARGIN,
+                            watchdog);
             for (LonePrimary primary : all.values()) {
                 primary.start(screen);
             }
@@ -36,11 +46,14 @@ final class Margins {
             engine.cutFromStore();
             guard.freezeAgent();
             watchdog.freezeAgent();
-            Map<Measure, Long> held = lastHeld(all, Duration.ofSeconds(3L * contender.timings().ttl()));
+            Map<Measure, Long> held =
+                    lastHeld(all, Duration.ofSeconds(3L * contender.timings().ttl()));
             Thread.sleep(UNFENCED.plusSeconds(1));
             held.forEach((measure, nanos) -> {
                 long margin = nanos - all.get(measure).lastAcknowledgedNanos();
-                contender.measured(measure, margin < -UNFENCED.toNanos() ? Double.NEGATIVE_INFINITY : margin / 1e9);
+                contender.measured(
+                        measure,
+                        margin < -UNFENCED.toNanos() ? Double.NEGATIVE_INFINITY : margin / 1e9);
             });
         }
     }
@@ -52,10 +65,12 @@ final class Margins {
             throws IOException, InterruptedException {
         Map<Measure, Long> held = new EnumMap<>(Measure.class);
         long end = System.nanoTime() + atMost.toNanos();
-        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             for (boolean some = true; some; Thread.sleep(LOOK_EVERY)) {
                 if (System.nanoTime() - end > 0) {
-                    throw new StepFailed("a lease has not expired within " + atMost.toSeconds() + " s");
+                    throw new StepFailed(
+                            "a lease has not expired within " + atMost.toSeconds() + " s");
                 }
                 some = false;
                 for (Map.Entry<Measure, LonePrimary> each : all.entrySet()) {

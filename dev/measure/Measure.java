@@ -1,51 +1,84 @@
 package demo;
 
-/// What is measured, in the order of the table.
+/// The rows of the table, in order.
+@SuppressWarnings("ImmutableEnumChecker") // A budget's function has no state.
 enum Measure {
-    FIRST_WRITE("from the start to the first acknowledged write", "s"),
-    STREAMING("from the start until two standbys stream", "s"),
-    POSTMASTER_KILLED("write gap: the primary's postmaster is killed", "s"),
-    SWITCHOVER("write gap: switchover", "s"),
-    AGENT_STOPPED("write gap: the primary's agent is stopped (SIGTERM)", "s"),
-    HOST_LOST("write gap: the primary's host is lost", "s"),
-    AGENT_RESTARTED("no `GET /primary` says yes: the primary's agent is killed and started again", "s"),
-    AGENT_FROZEN("write gap: the primary's agent is frozen", "s"),
-    FROZEN_OVERLAP("… meanwhile two servers accept writes for", "s"),
-    FROZEN_LOST("… and so many acknowledged rows are lost", "rows"),
-    OTHERS_LOST("acknowledged rows lost by the other four together", "rows"),
-    MEMBER_FROZEN("write gap: all the primary's processes are frozen", "s"),
-    THAWED_LOST("… acknowledged rows lost, with those after they are thawed", "rows"),
-    STORE_GONE("write gap: the store is frozen for 40 s, with `failsafe_mode`", "s"),
-    ENGINE_MARGIN("last write before the lease expires in etcd: the primary is cut off from it", "s"),
-    GUARD_MARGIN("… its agent is frozen", "s"),
-    WATCHDOG_MARGIN("… its agent is frozen, with a watchdog and no lease guard", "s"),
-    LEADER_MEMORY("idle leader's agent: resident memory", "MiB"),
+    SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(1 / 8.0, "1/8")),
+    LOADED_SWITCHOVER(
+            "switchover under pgbench, 1 GB of buffers: write gap",
+            "s",
+            Budget.ratioAtMost(1 / 4.0, "1/4")),
+    SWITCHOVER_SETTLED(
+            "switchover: until all stream and `/cluster` shows it",
+            "s",
+            Budget.ratioAtMost(1 / 2.0, "1/2")),
+    POSTMASTER_KILLED("postmaster killed: write gap", "s", Budget.ratioAtMost(1 / 20.0, "1/20")),
+    AGENT_STOPPED("agent stopped (SIGTERM): write gap", "s"),
+    AGENT_RESTARTED("agent killed and restarted: until `GET /primary` succeeds", "s"),
+    HOST_LOST(
+            "host lost just after a lease renewal: write gap",
+            "s",
+            Budget.atMost(30.5, "`ttl` + 0.5 s")),
+    MEMBER_FROZEN(
+            "the same when the host does not respond: write gap",
+            "s",
+            Budget.atMost(30.5, "`ttl` + 0.5 s")),
+    THAWED_LOST("… acknowledged rows lost, including after it resumes", "rows"),
+    REJOINED(
+            "lost host restarted: until it streams and `/cluster` shows it",
+            "s",
+            Budget.ratioAtMost(1, "1")),
+    AGENT_FROZEN("agent frozen: write gap", "s"),
+    FROZEN_OVERLAP("… time with two writable servers", "s", Budget.atMost(0, "0 s")),
+    FROZEN_LOST("… acknowledged rows lost", "rows", Budget.atMost(0, "0")),
+    OTHERS_LOST("acknowledged rows lost in all other scenarios", "rows"),
+    STORE_GONE("DCS frozen for 40 s, with `failsafe_mode`: write gap", "s"),
+    FIRST_WRITE("first start: until the first write", "s", Budget.ratioAtMost(1, "1")),
+    STREAMING("first start: until two standbys stream", "s"),
+    ENGINE_MARGIN("last write before lease expiry: primary cut off from etcd", "s"),
+    GUARD_MARGIN("… agent frozen", "s"),
+    WATCHDOG_MARGIN("… agent frozen, with a watchdog and no lease guard", "s"),
+    LEADER_MEMORY("idle leader's agent: resident memory", "MiB", Budget.ratioAtMost(1.7, "1.7")),
     REPLICA_MEMORY("idle replica's agent: resident memory", "MiB"),
-    LEADER_TIME("idle leader's agent: processor time a minute", "s"),
-    REPLICA_TIME("idle replica's agent: processor time a minute", "s"),
-    STORE_REQUESTS("requests to the store a minute, three idle members", ""),
-    REST_RATE("`GET /primary` over 64 connections, a second", ""),
-    REST_SLOWEST("… 99 % of them answered within", "ms"),
-    LIST("the command `list`", "s");
+    LEADER_TIME("idle leader's agent: CPU time per minute", "ms", Budget.ratioAtMost(3, "3")),
+    REPLICA_TIME("idle replica's agent: CPU time per minute", "ms"),
+    STORE_REQUESTS("DCS requests per minute, three idle members", "", Budget.ratioAtMost(1, "1")),
+    REST_RATE("`GET /primary` per second, 64 connections", "", Budget.ratioAtLeast(15)),
+    REST_SLOWEST("… 99th percentile latency", "ms"),
+    LIST("the command `list`", "s", Budget.ratioAtMost(0.7, "0.7"));
 
     private final String text;
     private final String unit;
+    private final Budget budget;
 
     Measure(String text, String unit) {
+        this(text, unit, Budget.NONE);
+    }
+
+    Measure(String text, String unit, Budget budget) {
+        this.budget = budget;
         this.text = text;
         this.unit = unit;
+    }
+
+    Budget budget() {
+        return budget;
     }
 
     String text() {
         return text;
     }
 
-    /// A value with its unit, as exact as makes sense. A margin is infinite where nothing stops the server.
+    /// A value with its unit, as exact as makes sense. A margin is infinite where nothing stops the
+    /// server.
     String show(double value) {
         if (Double.isInfinite(value)) {
             return "unfenced";
         }
-        String number = unit.equals("s") && value < 10 ? "%.2f" : unit.equals("s") || unit.equals("ms") ? "%.1f" : "%,.0f";
+        String number =
+                unit.equals("s") && value < 10
+                        ? "%.2f"
+                        : unit.equals("s") || unit.equals("ms") ? "%.1f" : "%,.0f";
         return (number.formatted(value) + " " + unit).strip();
     }
 }

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// Asks a member for `GET /primary` as often as it can over 64 connections. A server that closes its connections after each
-/// answer gets new ones, and the time they take counts.
+/// Asks a member for `GET /primary` as often as it can over 64 connections. A server that closes
+/// its connections after each answer gets new ones, and the time they take counts.
 final class PrimaryLoad {
 
     private static final int CONNECTIONS = 64;
@@ -33,11 +33,15 @@ final class PrimaryLoad {
     /// @param address as `host:port`
     static Result of(String address, int seconds) throws IOException {
         int colon = address.lastIndexOf(':');
-        PrimaryLoad load = new PrimaryLoad(
-                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
+        PrimaryLoad load =
+                new PrimaryLoad(
+                        new InetSocketAddress(
+                                address.substring(0, colon),
+                                Integer.parseInt(address.substring(colon + 1))));
         load.run(seconds);
         Arrays.sort(load.nanos, 0, load.answers);
-        double slowest = load.answers == 0 ? Double.NaN : load.nanos[(int) (load.answers * 0.99)] / 1e6;
+        double slowest =
+                load.answers == 0 ? Double.NaN : load.nanos[(int) (load.answers * 0.99)] / 1e6;
         return new Result((double) load.answers / seconds, slowest, load.failures);
     }
 
@@ -80,7 +84,8 @@ final class PrimaryLoad {
             channel = SocketChannel.open();
             channel.configureBlocking(false);
             boolean connected = channel.connect(member);
-            channel.register(selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
+            channel.register(
+                    selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
             if (connected) {
                 channel.write(ByteBuffer.wrap(REQUEST));
             }
@@ -103,15 +108,21 @@ final class PrimaryLoad {
 
         private void read() throws IOException {
             boolean ended = channel.read(in) < 0;
-            String text = new String(in.array(), 0, in.position(), StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT);
+            String text =
+                    new String(in.array(), 0, in.position(), StandardCharsets.US_ASCII)
+                            .toLowerCase(Locale.ROOT);
             int body = text.indexOf("\r\n\r\n") + 4;
             int length = text.indexOf("content-length: ");
-            boolean complete = body > 4
-                    && (ended
-                            || length > 0
-                                    && length < body
-                                    && text.length() - body
-                                            >= Integer.parseInt(text.substring(length + 16, text.indexOf('\r', length))));
+            boolean complete =
+                    body > 4
+                            && (ended
+                                    || length > 0
+                                            && length < body
+                                            && text.length() - body
+                                                    >= Integer.parseInt(
+                                                            text.substring(
+                                                                    length + 16,
+                                                                    text.indexOf('\r', length))));
             if (ended && body < 4) {
                 throw new IOException("no answer");
             }
@@ -122,7 +133,9 @@ final class PrimaryLoad {
                 throw new IOException("not the primary");
             }
             answered(System.nanoTime() - since);
-            if (ended || text.startsWith("http/1.0") || text.lastIndexOf("connection: close", body) > 0) {
+            if (ended
+                    || text.startsWith("http/1.0")
+                    || text.lastIndexOf("connection: close", body) > 0) {
                 again();
             } else {
                 since = System.nanoTime();

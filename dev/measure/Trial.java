@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Host;
@@ -18,13 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// One cluster of a contender: it starts, idles, answers, and has the same done to it as all others.
+/// One cluster of a contender: it starts, idles, answers, and has the same done to it as all
+/// others.
 final class Trial implements AutoCloseable {
 
     private static final int SIZE = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /// A new primary that has accepted writes for so long is there to stay.
     private static final Duration SETTLED = Duration.ofMillis(500);
@@ -35,9 +38,14 @@ final class Trial implements AutoCloseable {
     private static final Duration STORE_GONE = Duration.ofSeconds(40);
     private static final int REST_SECONDS = 5;
     private static final int LISTS = 5;
+    private static final int REPEATS = 3;
+
+    /// How long pgbench dirties buffers before each switchover.
+    private static final Duration LOAD = Duration.ofSeconds(15);
 
     private final Contender contender;
     private final Screen screen;
+    private final Path postgres;
     private final Optional<EtcdStore> server;
     private final Cluster cluster;
     private final Set<Long> lost = new HashSet<>();
@@ -49,34 +57,54 @@ final class Trial implements AutoCloseable {
         void happen() throws IOException, InterruptedException;
     }
 
-    Trial(Contender contender, Path folder, Benchmark.Programs programs, Screen screen) throws IOException {
+    Trial(
+            Contender contender,
+            Path folder,
+            Benchmark.Programs programs,
+            Screen screen,
+            String... parameters)
+            throws IOException {
         this.contender = contender;
+        this.postgres = programs.postgres();
         this.screen = screen;
         List<Host> hosts = Collections.nCopies(SIZE, contender.host());
-        server = contender.isEmbedded()
-                ? Optional.empty()
-                : Optional.of(new EtcdStore(
-                        Files.createDirectories(folder.resolve("etcd")), programs.etcd().toString(), Host.LOOPBACK));
-        ClusterBuilder builder = new ClusterBuilder(folder, contender.software(), programs.postgres())
-                .hosts(hosts)
-                .timings(contender.timings());
+        server =
+                contender.isEmbedded()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new EtcdStore(
+                                        Files.createDirectories(folder.resolve("etcd")),
+                                        programs.etcd().toString(),
+                                        Host.LOOPBACK));
+        ClusterBuilder builder =
+                new ClusterBuilder(folder, contender.software(), programs.postgres())
+                        .hosts(hosts)
+                        .timings(contender.timings())
+                        .parameters(parameters);
         server.ifPresent(builder::dcs);
         cluster = builder.build();
     }
 
     // ---- without faults
 
-    void start() throws IOException, InterruptedException {
-        screen.title(contender.title() + ": start");
+    private void startDcs() throws IOException {
         if (server.isPresent()) {
             server.get().start();
-            screen.await("the store answers", PATIENCE, () -> server.get().requests().isPresent());
+            screen.await("etcd responds", TIMEOUT, () -> server.get().requests().isPresent());
         }
+    }
+
+    void start() throws IOException, InterruptedException {
+        screen.title(contender.title() + ": start");
+        startDcs();
         write();
         long began = System.nanoTime();
         cluster.start();
-        screen.await("first write acknowledged", PATIENCE, () -> writers.stream().anyMatch(writer -> writer.count() > 0));
-        screen.await("two standbys stream", PATIENCE, this::isWhole);
+        screen.await(
+                "first write acknowledged",
+                TIMEOUT,
+                () -> writers.stream().anyMatch(writer -> writer.count() > 0));
+        screen.await("two standbys stream", TIMEOUT, this::isWhole);
         contender.measured(Measure.STREAMING, seconds(System.nanoTime() - began));
         contender.measured(Measure.FIRST_WRITE, seconds(acknowledged()[0] - began));
         stopWriting();
@@ -100,7 +128,7 @@ final class Trial implements AutoCloseable {
 
     /// What was used until a moment.
     ///
-    /// @param requests to the store
+    /// @param requests to the DCS
     record Usage(long nanos, Map<Member, AgentCost> agents, Optional<Long> requests) {}
 
     Usage usage() throws IOException {
@@ -117,11 +145,16 @@ final class Trial implements AutoCloseable {
         for (Member member : cluster.members()) {
             AgentCost now = after.agents().get(member);
             double used = (now.seconds() - before.agents().get(member).seconds()) / minutes;
-            contender.measured(member == leader ? Measure.LEADER_MEMORY : Measure.REPLICA_MEMORY, now.megabytes());
-            contender.measured(member == leader ? Measure.LEADER_TIME : Measure.REPLICA_TIME, used);
+            contender.measured(
+                    member == leader ? Measure.LEADER_MEMORY : Measure.REPLICA_MEMORY,
+                    now.megabytes());
+            contender.measured(
+                    member == leader ? Measure.LEADER_TIME : Measure.REPLICA_TIME, used * 1000);
         }
         if (before.requests().isPresent() && after.requests().isPresent()) {
-            contender.measured(Measure.STORE_REQUESTS, (after.requests().get() - before.requests().get()) / minutes);
+            contender.measured(
+                    Measure.STORE_REQUESTS,
+                    (after.requests().get() - before.requests().get()) / minutes);
         }
     }
 
@@ -137,7 +170,7 @@ final class Trial implements AutoCloseable {
             screen.say(load.failures() + " requests failed");
         }
         cluster.ctl("list");
-        screen.await("what the first list leaves behind is ready", PATIENCE, this::isListPrepared);
+        screen.await("what the first list leaves behind is ready", TIMEOUT, this::isListPrepared);
         for (int i = 0; i < LISTS; i++) {
             long began = System.nanoTime();
             cluster.ctl("list");
@@ -160,43 +193,124 @@ final class Trial implements AutoCloseable {
 
     // ---- faults
 
-    void suffer() throws IOException, InterruptedException, SQLException {
-        screen.title(contender.title() + ": faults");
-        write();
-        screen.await("writes flow", PATIENCE, () -> isAcceptedSince(0));
+    /// What ends without waiting for a lease.
+    void recover() throws IOException, InterruptedException, SQLException {
+        startWriting("recovery");
         int missing = 0;
-        Member first = primary();
-        missing += gap(Measure.POSTMASTER_KILLED, first::killPostmaster, () -> {});
-        restartAgent();
-        missing += gap(Measure.SWITCHOVER, this::switchOver, () -> {});
-        Member second = primary();
-        missing += gap(Measure.AGENT_STOPPED, second::terminate, () -> startAgain(second));
-        Member third = primary();
-        missing += gap(Measure.HOST_LOST, third::killHost, third::start);
+        for (int i = 0; i < REPEATS; i++) {
+            missing += gap(Measure.POSTMASTER_KILLED, primary()::killPostmaster, () -> {});
+            restartAgent();
+            awaitHealthy();
+            missing += gap(Measure.SWITCHOVER, this::switchOverAndSettle, () -> {});
+            Member stopped = primary();
+            missing += gap(Measure.AGENT_STOPPED, stopped::terminate, () -> startAgain(stopped));
+        }
         contender.measured(Measure.OTHERS_LOST, missing);
-        long from = System.nanoTime();
-        contender.measured(Measure.FROZEN_LOST, freeze(Measure.AGENT_FROZEN, primary().agent().stream().toList()));
-        long both = Overlap.among(writers).stream()
-                .filter(overlap -> overlap.fromNanos() - from > 0)
-                .mapToLong(overlap -> overlap.length().toNanos())
-                .sum();
-        contender.measured(Measure.FROZEN_OVERLAP, seconds(both));
-        contender.measured(Measure.THAWED_LOST, freeze(Measure.MEMBER_FROZEN, primary().processes()));
-        loseStore();
         stopWriting();
+    }
+
+    /// What waits for a lease to expire.
+    void failOver() throws IOException, InterruptedException, SQLException {
+        startWriting("failover");
+        Member lostHost = primary();
+        server.orElseThrow().awaitRenewal(TIMEOUT);
+        contender.measured(
+                Measure.OTHERS_LOST,
+                gap(Measure.HOST_LOST, lostHost::killHost, () -> rejoin(lostHost)));
+        long from = System.nanoTime();
+        contender.measured(
+                Measure.FROZEN_LOST,
+                freeze(Measure.AGENT_FROZEN, primary().agent().stream().toList()));
+        long both =
+                Overlap.among(writers).stream()
+                        .filter(overlap -> overlap.fromNanos() - from > 0)
+                        .mapToLong(overlap -> overlap.length().toNanos())
+                        .sum();
+        contender.measured(Measure.FROZEN_OVERLAP, seconds(both));
+        List<ProcessHandle> host = primary().processes();
+        server.orElseThrow().awaitRenewal(TIMEOUT);
+        contender.measured(Measure.THAWED_LOST, freeze(Measure.MEMBER_FROZEN, host));
+        stopWriting();
+    }
+
+    void switchOverUnderLoad() throws IOException, InterruptedException, SQLException {
+        startDcs();
+        cluster.start();
+        startWriting("switchovers under pgbench");
+        if (pgbench("-iqs50").waitFor() != 0) {
+            throw new StepFailed("pgbench could not create its tables");
+        }
+        for (int i = 0; i < REPEATS; i++) {
+            awaitHealthy();
+            Process load = pgbench("-nc8", "-T300");
+            try {
+                Thread.sleep(LOAD);
+                contender.measured(
+                        Measure.OTHERS_LOST,
+                        gap(Measure.LOADED_SWITCHOVER, this::switchOver, () -> {}));
+            } finally {
+                load.destroyForcibly();
+            }
+        }
+    }
+
+    private Process pgbench(String... options) throws IOException {
+        Member primary = primary();
+        List<String> command = new ArrayList<>(List.of(postgres.resolve("pgbench").toString()));
+        command.addAll(List.of(options));
+        command.add(
+                "postgresql://%s@%s/postgres"
+                        .formatted(Account.APPLICATION.user(), primary.postgresAddress()));
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(primary.folder().resolve("pgbench.log").toFile());
+        builder.environment().put("PGPASSWORD", Account.APPLICATION.password());
+        return builder.start();
+    }
+
+    private void startWriting(String title) {
+        screen.title(contender.title() + ": " + title);
+        write();
+        screen.await("writes are acknowledged", TIMEOUT, () -> isAcceptedSince(0));
+        awaitHealthy();
+    }
+
+    private void awaitHealthy() {
+        screen.await(
+                "/cluster shows all streaming", TIMEOUT, () -> isWhole() && cluster.isHealthy());
+    }
+
+    private void rejoin(Member member) throws IOException {
+        long from = System.nanoTime();
+        member.start();
+        awaitHealthy();
+        contender.measured(Measure.REJOINED, seconds(System.nanoTime() - from));
+    }
+
+    private void switchOverAndSettle() throws IOException {
+        long from = System.nanoTime();
+        switchOver();
+        awaitHealthy();
+        contender.measured(Measure.SWITCHOVER_SETTLED, seconds(System.nanoTime() - from));
     }
 
     /// Until a while after another has taken over.
     ///
     /// @return how many acknowledged rows are lost
-    private int freeze(Measure measure, List<ProcessHandle> processes) throws IOException, InterruptedException, SQLException {
-        return gap(measure, () -> Injector.signal("STOP", processes), () -> {
-            Thread.sleep(FROZEN_ON);
-            Injector.signal("CONT", processes);
-        });
+    private int freeze(Measure measure, List<ProcessHandle> processes)
+            throws IOException, InterruptedException, SQLException {
+        return gap(
+                measure,
+                () -> Injector.signal("STOP", processes),
+                () -> {
+                    Thread.sleep(FROZEN_ON);
+                    Injector.signal("CONT", processes);
+                });
     }
 
-    private void loseStore() throws IOException, InterruptedException {
+    void loseStore() throws IOException, InterruptedException {
+        startWriting("DCS outage");
         String mode = contender.software().isPatroni() ? "true" : "quorum";
         cluster.ctl("edit-config", "--set", "failsafe_mode=" + mode, "--force", "--quiet");
         // A turn to see it, one to publish who has to consent, one to see that.
@@ -207,8 +321,13 @@ final class Trial implements AutoCloseable {
         Thread.sleep(STORE_GONE);
         Injector.signal("CONT", store);
         // The way back to a lease belongs to it.
-        long back = System.nanoTime() + Duration.ofSeconds(contender.timings().loopWait() + 2L).toNanos();
-        screen.await("writes go on", PATIENCE, () -> System.nanoTime() - back > 0 && isAcknowledgedSince(back));
+        long back =
+                System.nanoTime()
+                        + Duration.ofSeconds(contender.timings().loopWait() + 2L).toNanos();
+        screen.await(
+                "writes go on",
+                TIMEOUT,
+                () -> System.nanoTime() - back > 0 && isAcknowledgedSince(back));
         contender.measured(Measure.STORE_GONE, seconds(longestGapSince(from)));
     }
 
@@ -220,20 +339,32 @@ final class Trial implements AutoCloseable {
     /// PostgreSQL runs on, and clients that ask a member's agent for the primary don't find it.
     private void restartAgent() throws IOException {
         Member member = primary();
-        ProcessHandle agent = member.agent().orElseThrow(() -> new StepFailed(member.name() + " has no agent"));
+        ProcessHandle agent =
+                member.agent().orElseThrow(() -> new StepFailed(member.name() + " has no agent"));
         long from = System.nanoTime();
         agent.destroyForcibly();
         agent.onExit().join();
         member.start();
-        screen.await("a primary is known again", PATIENCE, () -> cluster.primary().isPresent());
+        screen.await("a primary is known again", TIMEOUT, () -> cluster.primary().isPresent());
         contender.measured(Measure.AGENT_RESTARTED, seconds(System.nanoTime() - from));
-        screen.await("all stream", PATIENCE, this::isWhole);
+        screen.await("all stream", TIMEOUT, this::isWhole);
     }
 
-    private void switchOver() throws IOException, InterruptedException {
-        screen.await("somebody can take over", PATIENCE, () -> !cluster.asynchronousStandbys().isEmpty());
-        String next = cluster.asynchronousStandbys().stream().findFirst().orElseThrow(() -> new StepFailed("nobody can take over")).name();
-        cluster.ctl("switchover", "--candidate", next, "--force");
+    /// Through the REST API, so that the start of a command-line tool is not measured. A candidate
+    /// that lags under load is refused; then the request is repeated.
+    private void switchOver() throws IOException {
+        Member leader = primary();
+        Member next = cluster.membersExcept(leader).getFirst();
+        Map<String, Object> request = Map.of("leader", leader.name(), "candidate", next.name());
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        int status = leader.rest().post("/switchover", request).statusCode();
+        while (status == 412 && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(SETTLED.toNanos());
+            status = leader.rest().post("/switchover", request).statusCode();
+        }
+        if (status != 200) {
+            throw new StepFailed("the switchover ended with HTTP status " + status);
+        }
     }
 
     private static void startAgain(Member member) throws IOException {
@@ -241,16 +372,18 @@ final class Trial implements AutoCloseable {
         member.start();
     }
 
-    /// Does something, waits until somebody new accepts writes, undoes it, and waits until all stream.
+    /// Does something, waits until somebody new accepts writes, undoes it, and waits until all
+    /// stream.
     ///
     /// @return how many acknowledged rows are lost
-    private int gap(Measure measure, Event event, Event undo) throws IOException, InterruptedException, SQLException {
+    private int gap(Measure measure, Event event, Event undo)
+            throws IOException, InterruptedException, SQLException {
         long from = System.nanoTime();
         event.happen();
-        screen.await("writes go on", PATIENCE, () -> isAcceptedSince(from));
+        screen.await("writes go on", TIMEOUT, () -> isAcceptedSince(from));
         contender.measured(measure, seconds(longestGapSince(from)));
         undo.happen();
-        screen.await("all stream", PATIENCE, this::isWhole);
+        screen.await("all stream", TIMEOUT, this::isWhole);
         Set<Long> missing = Acknowledged.missing(writers, cluster);
         missing.removeAll(lost);
         lost.addAll(missing);
@@ -260,8 +393,12 @@ final class Trial implements AutoCloseable {
     /// Whether a server accepts writes that began to do so after a moment.
     private boolean isAcceptedSince(long nanos) {
         long now = System.nanoTime();
-        return writers.stream().map(writer -> writer.changes().getLast()).anyMatch(last ->
-                last.role() == NodeWriter.Role.WRITABLE && last.nanos() - nanos > 0 && now - last.nanos() > SETTLED.toNanos());
+        return writers.stream()
+                .map(writer -> writer.changes().getLast())
+                .anyMatch(last ->
+                        last.role() == NodeWriter.Role.WRITABLE
+                                && last.nanos() - nanos > 0
+                                && now - last.nanos() > SETTLED.toNanos());
     }
 
     private long[] acknowledged() {
@@ -283,10 +420,13 @@ final class Trial implements AutoCloseable {
 
     private Member primary() {
         AtomicReference<Member> found = new AtomicReference<>();
-        screen.await("the primary is known", PATIENCE, () -> {
-            cluster.primary().ifPresent(found::set);
-            return found.get() != null;
-        });
+        screen.await(
+                "the primary is known",
+                TIMEOUT,
+                () -> {
+                    cluster.primary().ifPresent(found::set);
+                    return found.get() != null;
+                });
         return found.get();
     }
 

@@ -24,11 +24,11 @@ final class SourceTree {
 
     private SourceTree() {}
 
-    /// All modules of the build, in the order of the root POM, without the examples: these are a
-    /// stranger's.
+    /// All modules of the build, in the order of the root POM, without the examples and the
+    /// development tools.
     static List<Module> modules() {
         return Pom.read(TOP).texts("modules", "module").stream()
-                .filter(folder -> !folder.startsWith("examples/"))
+                .filter(folder -> !folder.startsWith("examples/") && !folder.equals("dev"))
                 .map(Module::new)
                 .toList();
     }

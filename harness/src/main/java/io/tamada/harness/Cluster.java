@@ -89,16 +89,19 @@ public final class Cluster implements AutoCloseable {
     /// Waits until one member leads and all others stream its timeline. One that has just joined
     /// streams the rest of the previous timeline first.
     public void awaitHealthy() {
-        Eventually.await(
-                "one member leads and all others stream",
-                TIMEOUT,
-                () -> {
-                    List<JsonTree> view = view();
-                    return view.size() == members.size()
-                            && view.stream().allMatch(Cluster::isHealthy)
-                            && view.stream().map(m -> m.at("timeline").text()).distinct().count()
-                                    == 1;
-                });
+        Eventually.await("one member leads and all others stream", TIMEOUT, this::isHealthy);
+    }
+
+    /// Whether the primary's `GET /cluster` shows all other members streaming its timeline.
+    public boolean isHealthy() {
+        try {
+            List<JsonTree> view = view();
+            return view.size() == members.size()
+                    && view.stream().allMatch(member -> isHealthy(member))
+                    && view.stream().map(m -> m.at("timeline").text()).distinct().count() == 1;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static boolean isHealthy(JsonTree member) {

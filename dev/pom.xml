@@ -1,0 +1,66 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tamada</groupId>
+    <artifactId>tamada-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>tamada-dev</artifactId>
+
+  <name>Tamada development tools</name>
+  <description>The programs behind ./demo, dev/chaos, dev/benchmark and dev/rest-load; not published</description>
+
+  <properties>
+    <module.name>io.tamada.dev</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <sourceDirectory>.</sourceDirectory>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- The files directly in dev/ are single-file programs. -->
+          <includes>
+            <include>*/*.java</include>
+          </includes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes>
+              <include>*/*.java</include>
+            </includes>
+            <!-- Files that are older than this check. -->
+            <excludes>
+              <exclude>faults/*</exclude>
+              <exclude>load/*</exclude>
+              <exclude>demo/Demo.java</exclude>
+              <exclude>demo/Record.java</exclude>
+              <exclude>demo/Screen.java</exclude>
+              <exclude>demo/St*.java</exclude>
+            </excludes>
+          </java>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
