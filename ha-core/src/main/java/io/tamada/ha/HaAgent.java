@@ -85,6 +85,11 @@ public final class HaAgent implements HaNode, AutoCloseable {
     }
 
     @Override
+    public HaStatus clusterStatus(Duration atMost) throws InterruptedException {
+        return engine.clusterStatus(atMost);
+    }
+
+    @Override
     public CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request) {
         return engine.request(request);
     }

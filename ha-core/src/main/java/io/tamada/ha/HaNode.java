@@ -26,6 +26,13 @@ public interface HaNode {
     /// snapshot.
     HaStatus freshStatus(Duration atMost) throws InterruptedException;
 
+    /// Returns a status whose view of the cluster includes every change that the DCS has reported
+    /// to this member. It runs an HA cycle only if there was such a change since the last one, and
+    /// waits for it no longer than `atMost`.
+    default HaStatus clusterStatus(Duration atMost) throws InterruptedException {
+        return status();
+    }
+
     /// Queues a request for the engine. The stage completes when the request is done or refused.
     CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request);
 

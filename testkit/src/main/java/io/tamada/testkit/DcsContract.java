@@ -748,6 +748,34 @@ public abstract class DcsContract {
                     "the loss is noticed", () -> renew(store, held) instanceof LeaseResult.Refused);
         }
 
+        /// Followers count the leader's lease from when they see its renewal in the member key.
+        @Test
+        void a_published_lease_renewal_wakes_the_others() throws InterruptedException {
+            DistributedConfigStore store = open(A);
+            DistributedConfigStore other = open(B);
+            if (store.capabilities().expiry() != DcsCapabilities.Expiry.STORE) {
+                // No renewals are published.
+                return;
+            }
+            view(other);
+            listen(other, hints);
+            for (String renewal : List.of("1", "2", "3")) {
+                hints.clear();
+                write(
+                        store,
+                        new DcsEntry.Member(
+                                MemberStatus.builder(A)
+                                        .apiUrl("http://127.0.0.1:8008/patroni")
+                                        .extra(
+                                                ConfigDocument.of(
+                                                        Map.of(
+                                                                MemberStatus.LEASE_RENEWAL,
+                                                                renewal)))
+                                        .build()));
+                awaitHint(hints, Hint.MEMBERS);
+            }
+        }
+
         @Test
         void requests_and_settings_wake_everybody() throws InterruptedException {
             DistributedConfigStore store = open(A);

@@ -19,10 +19,13 @@ import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the cluster's keys over one stream, applies changes to the [KeyCache] and delivers them
@@ -40,6 +43,9 @@ final class Etcd3Watch implements AutoCloseable {
     static {
         NEEDS_LEADER.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     }
+
+    private static final Pattern POSITIONS =
+            Pattern.compile("\"(?:xlog_location|receive_lsn|replay_lsn)\": ?\\d+");
 
     private final Etcd3Wire wire;
     private final Keys keys;
@@ -125,6 +131,9 @@ final class Etcd3Watch implements AutoCloseable {
         private final long known;
         private volatile boolean opened;
 
+        /// The last value of each member key, without WAL positions.
+        private final Map<String, String> members = new HashMap<>();
+
         /// @param known the revision after which events start; zero for the current one
         Events(CountDownLatch ended, long known) {
             this.ended = ended;
@@ -156,20 +165,23 @@ final class Etcd3Watch implements AutoCloseable {
                     changes.add(
                             new KeyCache.Change(
                                     key, now.getModRevision(), gone ? null : keys.entry(now)));
-                    hints.add(hint(key, event));
+                    hints.add(hint(key, now, gone));
                 }
             }
             cache.changed(changes);
             subscribers.tell(hints);
         }
 
-        /// An update of an existing member key is usually only a new WAL position, not a membership
-        /// change.
-        private static Hint hint(String key, Event event) {
+        /// A member that has only advanced its WAL position is no reason for an HA cycle. Any other
+        /// change of its key is, above all the leader's lease renewal.
+        private Hint hint(String key, KeyValue now, boolean gone) {
             Hint hint = KeyPaths.hint(key);
-            boolean stays =
-                    event.getType() == Event.EventType.PUT && event.getKv().getVersion() > 1;
-            return hint == Hint.MEMBERS && stays ? Hint.STATUS : hint;
+            if (hint != Hint.MEMBERS || gone) {
+                members.remove(key);
+                return hint;
+            }
+            String value = POSITIONS.matcher(now.getValue().toStringUtf8()).replaceAll("");
+            return value.equals(members.put(key, value)) ? Hint.STATUS : hint;
         }
 
         @Override

@@ -150,7 +150,10 @@ final class DecisionContext {
     }
 
     @Nullable PeerAnswer answerOf(MemberName peer) {
-        return seen.evidence().peers().get(peer);
+        PeerAnswer answer = seen.evidence().peers().get(peer);
+        return answer == null && LeaderProbe.foundUnreachable(this, peer)
+                ? new PeerAnswer.Silent("no response just before its lease expired")
+                : answer;
     }
 
     /// Returns a request to the peers that have not been queried in this HA cycle; null if there

@@ -178,7 +178,11 @@ final class FollowerRules {
         if (proof != null) {
             return proof;
         }
-        Duration next = nextCycleDelay(d, isSettled(d, s.view(), s.leader()));
+        Decision probe = LeaderProbe.decide(d, s.view());
+        if (probe != null) {
+            return probe;
+        }
+        Duration next = LeaderProbe.limit(d, nextCycleDelay(d, isSettled(d, s.view(), s.leader())));
         return d.standbyCluster()
                 ? d.holdFor(next, Rule.FOLLOWS_STANDBY_LEADER, s.leader())
                 : d.holdFor(next, Rule.FOLLOWS, s.leader());

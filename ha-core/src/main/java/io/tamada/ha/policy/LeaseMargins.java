@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.HaTimings;
 import java.time.Duration;
 
 /// The safety margins before lease expiry, which ensure that PostgreSQL accepts no writes when the
@@ -30,5 +31,12 @@ public final class LeaseMargins {
     /// Returns how long a fast shutdown may take before it escalates to an immediate one.
     public static Duration fastStop(Duration ttl) {
         return stop(ttl).minus(GUARD).dividedBy(2);
+    }
+
+    /// Returns how long a request to another member may take.
+    public static Duration peerTimeout(HaTimings timings) {
+        return DecisionContext.shorter(
+                DecisionContext.shorter(Duration.ofSeconds(2), timings.ttl().dividedBy(3)),
+                timings.retryTimeout());
     }
 }

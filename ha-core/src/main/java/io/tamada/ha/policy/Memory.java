@@ -81,6 +81,8 @@ import org.jspecify.annotations.Nullable;
 ///   timeline; null while it is
 /// @param abandonedStop why a stop was aborted with the server running, until its request is
 ///   cleared; otherwise null
+/// @param leaderProbe the last request to a leader whose lease was about to expire; null if there
+///   was none
 public record Memory(
         Bootstrap bootstrap,
         @Nullable IdleClaim idleClaim,
@@ -129,7 +131,8 @@ public record Memory(
         boolean isStandbyLeader,
         @Nullable Long walMovedNanos,
         @Nullable Long unsettledSinceNanos,
-        @Nullable String abandonedStop) {
+        @Nullable String abandonedStop,
+        @Nullable LeaderProbe leaderProbe) {
 
     /// Phases of bootstrapping a new cluster.
     public enum Bootstrap {
@@ -211,6 +214,7 @@ public record Memory(
         d.walMovedNanos = walMovedNanos;
         d.unsettledSinceNanos = unsettledSinceNanos;
         d.abandonedStop = abandonedStop;
+        d.leaderProbe = leaderProbe;
         return d;
     }
 
@@ -281,6 +285,8 @@ public record Memory(
 
         @Nullable String abandonedStop;
 
+        @Nullable LeaderProbe leaderProbe;
+
         Memory build() {
             return new Memory(
                     bootstrap,
@@ -330,7 +336,8 @@ public record Memory(
                     isStandbyLeader,
                     walMovedNanos,
                     unsettledSinceNanos,
-                    abandonedStop);
+                    abandonedStop,
+                    leaderProbe);
         }
     }
 }

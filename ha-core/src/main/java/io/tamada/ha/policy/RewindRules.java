@@ -18,6 +18,8 @@ final class RewindRules {
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private static final Duration PROMOTION = Duration.ofSeconds(15);
+    private static final Duration USUAL_PROMOTION = Duration.ofSeconds(2);
+    private static final Duration VERY_SOON = Duration.ofMillis(200);
 
     private RewindRules() {}
 
@@ -92,7 +94,10 @@ final class RewindRules {
         Long since = d.memory.waitingSinceNanos;
         return d.seen.postgres().isUp() || (since != null && d.hasElapsed(since, PROMOTION))
                 ? null
-                : d.holdFor(SOON, Rule.DIVERGENCE_UNKNOWN, problem);
+                : d.holdFor(
+                        since == null || !d.hasElapsed(since, USUAL_PROMOTION) ? VERY_SOON : SOON,
+                        Rule.DIVERGENCE_UNKNOWN,
+                        problem);
     }
 
     static boolean canAnswer(ClusterView view, Upstream source) {

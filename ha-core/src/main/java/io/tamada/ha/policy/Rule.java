@@ -311,6 +311,9 @@ public enum Rule {
             Topic.FOLLOWING,
             "checking that %s retains the catalog rows for the copied logical slots %s"),
     CLONE_FOR_MISSING_WAL(Topic.FOLLOWING, "reinitializing because WAL is missing: %s"),
+    PROBE_LEADER(
+            Topic.FOLLOWING,
+            "the leader lease is about to expire: checking whether %s is reachable"),
     RESUME_REPLAY(Topic.FOLLOWING, "resuming paused WAL replay"),
     FOLLOWS(Topic.FOLLOWING, "no action. I am ({me}), a secondary, and following a leader (%s)"),
     FOLLOWS_STANDBY_LEADER(

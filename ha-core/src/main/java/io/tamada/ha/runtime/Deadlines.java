@@ -14,7 +14,7 @@ final class Deadlines {
 
     private static final Duration SHORTEST = Duration.ofMillis(200);
     private static final Duration PROBE = Duration.ofSeconds(2);
-    private static final Duration PEERS = Duration.ofSeconds(2);
+
     private static final Duration STORE = Duration.ofSeconds(5);
 
     private final TimeSource time;
@@ -36,7 +36,7 @@ final class Deadlines {
             return Deadline.after(time, most);
         }
         Duration half = Duration.ofNanos(left.toNanos() / 2);
-        Duration own = left.minus(shortest(settings, PEERS));
+        Duration own = left.minus(LeaseMargins.peerTimeout(settings.timings()));
         return Deadline.after(time, most).within(atLeast(SHORTEST, atLeast(half, own)));
     }
 
@@ -45,7 +45,7 @@ final class Deadlines {
     }
 
     Deadline peers(ClusterSettings settings) {
-        return within(shortest(settings, PEERS), settings);
+        return within(LeaseMargins.peerTimeout(settings.timings()), settings);
     }
 
     private static Duration shortest(ClusterSettings settings, Duration atMost) {

@@ -64,6 +64,10 @@ public final class Engine {
 
     private volatile long lastCycleNanos;
     private volatile boolean leaving;
+
+    /// When the DCS last reported a change that may not have started an HA cycle.
+    private volatile @Nullable Long membersChangedNanos;
+
     private volatile @Nullable Thread loopOwner;
     private volatile Threads.@Nullable Running loopThread;
     private volatile Threads.@Nullable Running renewerThread;
@@ -242,6 +246,9 @@ public final class Engine {
     /// leader, which must prepare for new members. The leader reads the DCS for these at most once
     /// per second, and otherwise uses the state from its watch.
     private void hint(Hint hint) {
+        if (hint == Hint.MEMBERS || hint == Hint.STATUS) {
+            membersChangedNanos = context.time().nanos();
+        }
         switch (hint) {
             case LEADER, CONFIG, FAILOVER, SYNC, CONNECTION, OTHER ->
                     context.mailbox().post(WakeReason.STORE_CHANGED);
@@ -318,6 +325,16 @@ public final class Engine {
     /// `atMost`.
     public HaStatus freshStatus(Duration atMost) throws InterruptedException {
         return statusPublisher.fresh(atMost, () -> context.mailbox().post(WakeReason.REQUEST));
+    }
+
+    /// Returns a snapshot with every change that the DCS has reported, or the last snapshot after
+    /// `atMost`.
+    public HaStatus clusterStatus(Duration atMost) throws InterruptedException {
+        HaStatus last = status();
+        Long changed = membersChangedNanos;
+        return changed != null && changed - last.viewAtNanos() >= 0 && last.storeReachable()
+                ? statusPublisher.fresh(atMost, () -> context.mailbox().post(WakeReason.HEARTBEAT))
+                : last;
     }
 
     public CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request) {

@@ -76,7 +76,7 @@ final class HaLoop {
         // If this cycle fails, the next one is due immediately.
         nextCycleNanos = context.time().nanos();
         statusPublisher.cycleStarted();
-        observer.beginCycle(why.isEmpty() || why.equals(Set.of(WakeReason.HEARTBEAT)));
+        observer.beginCycle(why);
         watch.cycleStarted();
         Evidence evidence = Evidence.NONE;
         for (int round = 0; round < ROUNDS_MAX; round++) {

@@ -4,7 +4,9 @@ import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.port.Mailbox.WakeReason;
 import java.time.Duration;
+import java.util.Set;
 
 /// Leaves a previously unmanaged server unchanged until the DCS has responded once. The DCS address
 /// may be mistyped, and no lease has expired that another member could now hold.
@@ -32,7 +34,7 @@ final class InitialDcsWait {
             if (!neverManaged && (lease == null || lease - now <= stop.toNanos())) {
                 return true;
             }
-            observer.beginCycle(false);
+            observer.beginCycle(Set.of(WakeReason.STORE_CHANGED));
             if (!(observer.store() instanceof StoreAnswer.Silent(String problem))) {
                 return true;
             }

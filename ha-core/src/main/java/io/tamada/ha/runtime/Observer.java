@@ -9,14 +9,15 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Evidence;
-import io.tamada.ha.policy.Heartbeat;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import java.time.Instant;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class Observer {
     private boolean confirmed;
     private volatile long consentUntilNanos;
     private volatile long graceUntilNanos;
-    private volatile @Nullable Heartbeat heartbeat;
+    private final RenewalTiming renewals = new RenewalTiming();
 
     private ConfigDocument ownConfig;
     private volatile ClusterSettings settings;
@@ -69,8 +70,10 @@ final class Observer {
 
     /// Starts an HA cycle.
     ///
-    /// @param routine whether only the timer or a heartbeat triggered it
-    void beginCycle(boolean routine) throws InterruptedException {
+    /// @param why empty if only the timer triggered it
+    void beginCycle(Set<WakeReason> why) throws InterruptedException {
+        boolean routine = why.isEmpty() || why.equals(Set.of(WakeReason.HEARTBEAT));
+        renewals.cycleStarted(why.contains(WakeReason.HEARTBEAT));
         postgresStale = true;
         // A watch does not detect a hung DCS, and failsafe consent must be requested early.
         boolean mayNeedConsent =
@@ -182,7 +185,7 @@ final class Observer {
     void remember(Memory memory) {
         consentUntilNanos = memory.consentUntilNanos();
         graceUntilNanos = memory.graceUntilNanos();
-        heartbeat = memory.heartbeat();
+        renewals.record(memory.heartbeat());
     }
 
     /// Returns until when the other members wait if the leader key disappears; 0 for never.
@@ -193,8 +196,7 @@ final class Observer {
     /// Whether a change of a member key may be the leader's next renewal, whose time must be
     /// recorded.
     boolean expectsHeartbeat(long now) {
-        Heartbeat last = heartbeat;
-        return last != null && now - last.nextNanos() >= 0;
+        return renewals.mayBeRenewal(now);
     }
 
     long consentUntilNanos() {

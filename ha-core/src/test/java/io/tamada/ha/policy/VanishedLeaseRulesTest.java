@@ -2,13 +2,17 @@ package io.tamada.ha.policy;
 
 import static io.tamada.ha.policy.Answers.standbyAt;
 import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VanishedLeaseRulesTest {
@@ -16,8 +20,8 @@ class VanishedLeaseRulesTest {
     private static final ConfigDocument WAITS =
             ConfigDocument.of(Map.of(MemberStatus.WAITS_FOR_LEASE, true));
 
-    /// This standby has just seen a renewal by `b`, whose keys then vanish.
-    private static Given candidate() {
+    /// This standby has just seen a renewal by `b`.
+    private static Given follower() {
         Given member =
                 given().peer("c", standbyAt(1000))
                         .member(
@@ -31,7 +35,15 @@ class VanishedLeaseRulesTest {
                                                                 MemberStatus.LEASE_TTL,
                                                                 30_000))));
         member.turn();
-        return member.nobodyLeads().store(v -> v.withoutMember(Given.B));
+        return member;
+    }
+
+    private static Given candidate() {
+        return vanished(follower());
+    }
+
+    private static Given vanished(Given follower) {
+        return follower.nobodyLeads().store(v -> v.withoutMember(Given.B));
     }
 
     private static Given holder(ConfigDocument ofC) {
@@ -79,5 +91,40 @@ class VanishedLeaseRulesTest {
     @Test
     void beside_a_member_that_does_not_wait_the_holder_stops_at_once() {
         holder(ConfigDocument.EMPTY).turn().fences(Rule.FENCE_WITHOUT_LEASE);
+    }
+
+    /// The follower's request to `b` times out just before the lease expires.
+    private static Given followerThatProbed() {
+        Given follower = follower().later(Duration.ofSeconds(25));
+        follower.turn().never(Rule.PROBE_LEADER).holdsFor(Duration.ofMillis(2900));
+        follower.later(Duration.ofMillis(4900)).turn().goes(Rule.PROBE_LEADER, Rule.FOLLOWS);
+        follower.turn().never(Rule.PROBE_LEADER);
+        return follower;
+    }
+
+    private static List<MemberName> asked(Turn turn) {
+        return turn.steps().stream()
+                .flatMap(step ->
+                        step.decision() instanceof Decision.AskPeers(_, var peers)
+                                ? peers.stream()
+                                : Stream.empty())
+                .map(Peer::name)
+                .toList();
+    }
+
+    @Test
+    void the_election_does_not_wait_again_for_a_leader_that_was_just_unreachable() {
+        Turn election =
+                vanished(followerThatProbed())
+                        .later(Duration.ofMillis(500))
+                        .turn()
+                        .passes(Rule.WIN_RACE);
+        assertThat(asked(election)).isNotEmpty().doesNotContain(Given.B);
+    }
+
+    @Test
+    void an_older_probe_does_not_replace_the_request() {
+        assertThat(asked(vanished(followerThatProbed()).later(Duration.ofSeconds(2)).turn()))
+                .contains(Given.B);
     }
 }

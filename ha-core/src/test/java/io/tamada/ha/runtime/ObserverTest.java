@@ -9,11 +9,13 @@ import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.Mailbox;
+import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,7 +88,7 @@ class ObserverTest {
     @Test
     void what_was_read_before_the_machine_stood_still_is_not_believed() throws Exception {
         Observer observer = observer();
-        observer.beginCycle(false);
+        observer.beginCycle(Set.of(WakeReason.STORE_CHANGED));
         assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Seen.class);
 
@@ -94,7 +96,7 @@ class ObserverTest {
 
         assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Silent.class);
-        observer.beginCycle(false);
+        observer.beginCycle(Set.of(WakeReason.STORE_CHANGED));
         assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
                 .isInstanceOf(StoreAnswer.Seen.class);
     }

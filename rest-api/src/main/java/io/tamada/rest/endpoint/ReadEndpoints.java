@@ -167,6 +167,20 @@ public final class ReadEndpoints {
         return page;
     }
 
+    /// Includes what the other members have published since the last HA cycle.
+    Endpoint current(Endpoint endpoint) {
+        return request -> {
+            if (waiters.tryAcquire()) {
+                try {
+                    HaStatus _ = node.clusterStatus(FRESH_WAIT);
+                } finally {
+                    waiters.release();
+                }
+            }
+            return endpoint.answer(request);
+        };
+    }
+
     Response cluster(Request request) {
         HaStatus status = node.status();
         ClusterView view = status.view();

@@ -114,7 +114,7 @@ public final class Routes implements AutoCloseable {
                                 200,
                                 "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")
                         .answers(503, "The DCS has been unreachable since the member started."),
-                reads.withAge(reads::cluster));
+                reads.current(reads.withAge(reads::cluster)));
         read(
                 "/history",
                 Operation.of(

@@ -34,7 +34,7 @@ async function stepsOf(name, steady, until, unreachable) {
 
 async function storyOf({ before, at, leader: after }, unreachable) {
   const won = await stepsOf(after, /^follows/, at, unreachable);
-  const former = before ?? won.map(e => /^(\S+) leads/.exec(e.seen)?.[1]).find(name => name && name !== after);
+  const former = before ?? won.map(e => /^(?!nobody leads)(\S+) (?:leads|is the leader)/.exec(e.seen)?.[1]).find(name => name && name !== after);
   // Allow for clock skew between the members.
   const soonAfter = new Date(Date.parse(at) + 1000).toISOString();
   const lost = former && former !== after ? await stepsOf(former, /^leads/, soonAfter, unreachable) : [];
