@@ -10,7 +10,9 @@ import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients of a real PgBouncer beside each member.
@@ -40,9 +43,17 @@ class PoolerTest {
     private final Map<Member, PgBouncer> poolers = new LinkedHashMap<>();
 
     private Cluster start(String options) throws Exception {
+        return start(options, "{}");
+    }
+
+    private Cluster start(String options, String settings) throws Exception {
         Path program = Programs.unpacked("pgbouncer", "bin/pgbouncer");
         Cluster cluster =
-                clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
+                clusters.in(folder)
+                        .members(2)
+                        .settings(settings)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .build();
         for (Member member : cluster.members()) {
             poolers.put(member, clusters.closing(new PgBouncer(program, member, options)));
         }
@@ -173,5 +184,94 @@ class PoolerTest {
 
         awaitPointsAt(beside(standby), primary);
         standby.killHost();
+    }
+
+    private enum Step {
+        WAITING_FOR_TRANSACTIONS,
+        STOPPING,
+        PROMOTING
+    }
+
+    /// The resume timeout is too long to be what ends the pause.
+    @ParameterizedTest
+    @EnumSource(Step.class)
+    void noPoolerStaysPausedWhenTheAgentsAreKilledDuringASwitchover(Step step) throws Exception {
+        Path promoting = folder.resolve("promoting");
+        Cluster cluster =
+                start(
+                        "pause_timeout: 60, resume_timeout: 600",
+                        step == Step.PROMOTING
+                                ? "postgresql: {pre_promote: \"sh -c '[ -e %1$s ] || { touch %1$s; sleep 60; }'\"}"
+                                        .formatted(promoting)
+                                : "{}");
+        Member old = cluster.awaitPrimary();
+        Member next = cluster.standbys().getFirst();
+        ProcessHandle postmaster = old.postmaster().orElseThrow();
+        try (Connection slow = longTransaction(beside(old))) {
+            Thread.ofVirtual().start(() -> requestSwitchover(cluster, old, next));
+            cluster.members()
+                    .forEach(member ->
+                            Eventually.await(
+                                    member + " has paused its pooler",
+                                    Cluster.TIMEOUT,
+                                    () -> isPaused(member)));
+            switch (step) {
+                case WAITING_FOR_TRANSACTIONS -> {}
+                case STOPPING -> {
+                    Freezer.freeze(postmaster);
+                    slow.commit();
+                    Eventually.await(
+                            "the shutdown is requested",
+                            Cluster.TIMEOUT,
+                            () -> hasPendingInterrupt(postmaster));
+                }
+                case PROMOTING -> {
+                    slow.commit();
+                    Eventually.await(
+                            "pre_promote runs", Cluster.TIMEOUT, () -> Files.exists(promoting));
+                }
+            }
+            cluster.members().forEach(Member::killAgent);
+        }
+        if (step == Step.STOPPING) {
+            Freezer.thaw(postmaster);
+        }
+        cluster.members()
+                .forEach(member ->
+                        Eventually.await(
+                                "the pooler of " + member + " is resumed",
+                                Cluster.TIMEOUT,
+                                () -> !isPaused(member)));
+
+        cluster.start();
+        for (PgBouncer pooler : poolers.values()) {
+            Eventually.await(
+                    "the pooler accepts a write",
+                    Cluster.TIMEOUT,
+                    () -> {
+                        try (Connection connection = pooler.connect()) {
+                            return port(connection) > 0;
+                        }
+                    });
+        }
+    }
+
+    private static void requestSwitchover(Cluster cluster, Member from, Member to) {
+        try {
+            cluster.switchOver(from, to);
+        } catch (IOException e) {
+            // The agent is killed before it responds.
+        }
+    }
+
+    private static boolean isPaused(Member member) throws IOException {
+        String log = Files.readString(member.folder().resolve("pgbouncer.log"));
+        return log.lastIndexOf("PAUSE command issued") > log.lastIndexOf("RESUME command issued");
+    }
+
+    private static boolean hasPendingInterrupt(ProcessHandle process) throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
+                .filter(line -> line.startsWith("ShdPnd:"))
+                .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 2) != 0);
     }
 }

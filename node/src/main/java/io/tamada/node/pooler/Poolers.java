@@ -40,7 +40,7 @@ public final class Poolers implements AutoCloseable {
     private final PoolerSettings settings;
     private final List<AdminConsole> consoles;
     private final TimeSource time;
-    private final Semaphore news = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
 
     /// The timers of the paused instances.
     private final Map<AdminConsole, Process> paused = new ConcurrentHashMap<>();
@@ -52,6 +52,9 @@ public final class Poolers implements AutoCloseable {
     private volatile @Nullable HaNode node;
     private volatile boolean closed;
     private String lastProblem = "";
+
+    /// The URL of the primary according to the last read of the DCS.
+    private @Nullable String wanted;
 
     /// @param psql the program
     public Poolers(PoolerSettings settings, String psql, TimeSource time) {
@@ -71,7 +74,7 @@ public final class Poolers implements AutoCloseable {
     /// Takes part from now on. To be called before the member starts.
     public void join(HaNode member) {
         node = member;
-        Subscription events = member.listen(_ -> news.release());
+        Subscription events = member.listen(_ -> wakeUps.release());
         Thread.ofVirtual()
                 .name("pgbouncer")
                 .start(() -> {
@@ -101,11 +104,11 @@ public final class Poolers implements AutoCloseable {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "PgBouncer is not paused, because its resume timer can''t be started: {0}",
+                    "PgBouncer is not paused, because its resume timer cannot be started: {0}",
                     e.getMessage());
             return true;
         }
-        news.release();
+        wakeUps.release();
         return Parallel.all(
                 consoles.stream().<Callable<Boolean>>map(console -> console::pause).toList());
     }
@@ -135,16 +138,19 @@ public final class Poolers implements AutoCloseable {
             MemberStatus known = primary(member.status().view());
             // The member's own view may be older than the last read here, so only a fresh one
             // decides.
-            if ((!paused.isEmpty() || (known != null && !pointAt(known)))
+            if ((!paused.isEmpty() || (known != null && !Objects.equals(known.connUrl(), wanted)))
                     && member.store().read(Deadline.after(time, DCS_TIMEOUT))
                             instanceof ReadResult.Seen(ClusterView view)) {
                 follow(primary(view));
+            } else if (known != null && Objects.equals(known.connUrl(), wanted)) {
+                // Retries the instances that were unreachable.
+                repoint(known);
             }
             boolean _ =
-                    news.tryAcquire(
+                    wakeUps.tryAcquire(
                             (paused.isEmpty() ? POLL : POLL_WHILE_PAUSED).toMillis(),
                             TimeUnit.MILLISECONDS);
-            news.drainPermits();
+            wakeUps.drainPermits();
         }
     }
 
@@ -158,22 +164,22 @@ public final class Poolers implements AutoCloseable {
                 : null;
     }
 
-    private boolean pointAt(MemberStatus primary) {
-        return consoles.stream()
-                .allMatch(console -> Objects.equals(targets.get(console), primary.connUrl()));
-    }
-
     private void follow(@Nullable MemberStatus primary) throws InterruptedException {
         if (primary == null) {
             return;
         }
+        wanted = primary.connUrl();
+        repoint(primary);
+        if (!primary.name().value().equals(pausedBy)) {
+            resume();
+        }
+    }
+
+    private void repoint(MemberStatus primary) throws InterruptedException {
         try {
             repoint(Objects.requireNonNull(primary.connUrl()));
         } catch (IOException | IllegalArgumentException e) {
-            report("PgBouncer can't be pointed at " + primary.name() + ": " + e);
-        }
-        if (!primary.name().value().equals(pausedBy)) {
-            resume();
+            report("Failed to point PgBouncer at " + primary.name() + ": " + e);
         }
     }
 
@@ -198,7 +204,7 @@ public final class Poolers implements AutoCloseable {
     private void write(Path file, String url) throws IOException {
         UrlHost address = UrlHost.of(URI.create(url));
         if (address == null || !address.host().matches("[\\w.:\\[\\]-]+")) {
-            throw new IOException("its address can't be read");
+            throw new IOException("its conn_url is invalid");
         }
         String text =
                 settings.databaseLines(
@@ -222,7 +228,7 @@ public final class Poolers implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        news.release();
+        wakeUps.release();
         paused.values().forEach(timer -> AdminConsole.cancel(timer, false));
     }
 }
