@@ -94,4 +94,16 @@ class LineFormatterTest {
                                         "x open-sesame y password=abc postgres://u:geheim@h/db")))
                 .contains("x ****** y password=****** postgres://u:******@h/db");
     }
+
+    @Test
+    void aMessageAboutAPasswordSettingStaysReadable() {
+        assertThat(
+                        line(
+                                Map.of(),
+                                entry(
+                                        Level.WARNING,
+                                        "raft.password: must be set; password: abc, ctl.keyfile_password: 'a b c'")))
+                .endsWith(
+                        "raft.password: must be set; password: ******, ctl.keyfile_password: ******\n");
+    }
 }

@@ -13,9 +13,16 @@ public final class Redactor {
 
     static final String MASK = "******";
     private static final int LENGTH_MIN = 6;
+
+    /// A message about a setting, such as `raft.password: must be set`, is followed by a word and
+    /// not by the value.
+    private static final String SETTING_IN_MESSAGE = "(?<=\\.\\w{0,20})\\w+: [a-z]+ ";
+
     private static final Pattern PASSWORD =
             Pattern.compile(
-                    "(?i)((?:password|passwd|sslpassword|secret|token)\\s*[=:]\\s*)('[^']*'|\"[^\"]*\"|[^\\s,;&}]+)");
+                    "(?i)(?!"
+                            + SETTING_IN_MESSAGE
+                            + ")((?:password|passwd|sslpassword|secret|token)\\s*[=:]\\s*)('[^']*'|\"[^\"]*\"|[^\\s,;&}]+)");
     private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*:)([^\\s@/]+)(@)");
 
     private final List<String> secrets;
