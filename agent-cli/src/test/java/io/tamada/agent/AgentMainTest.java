@@ -131,7 +131,7 @@ class AgentMainTest {
         assertThat(run("--validate-config", "-i", file.toString())).isEqualTo(AgentMain.REFUSED);
         assertThat(errors().lines().filter(line -> !line.startsWith("warning: ")))
                 .isNotEmpty()
-                .allSatisfy(line -> assertThat(line).endsWith("still to be filled in: #FIXME"));
+                .allSatisfy(line -> assertThat(line).endsWith("replace the placeholder #FIXME"));
 
         String filled =
                 Files.readString(file)
@@ -160,10 +160,10 @@ class AgentMainTest {
                 .anyMatch(line ->
                         line.contains("node.yml:2:1: nmae: unknown key; did you mean 'name'?"))
                 .anyMatch(line ->
-                        line.contains("node.yml:4:19: restapi.listen: 'nowhere' doesn't fit"))
+                        line.contains("node.yml:4:19: restapi.listen: 'nowhere' is invalid"))
                 .anyMatch(line ->
                         line.contains(
-                                "postgresql.use_pg_rewind: 'perhaps' doesn't fit; expected true or false"))
+                                "postgresql.use_pg_rewind: 'perhaps' is invalid; expected true or false"))
                 .anyMatch(line -> line.contains("name: not defined"));
     }
 
@@ -193,7 +193,7 @@ class AgentMainTest {
     @Test
     void aMissingFileIsToldSo() {
         assertThat(run(directory.resolve("none.yml").toString())).isEqualTo(AgentMain.REFUSED);
-        assertThat(errors()).contains("there is no such file or directory");
+        assertThat(errors()).contains("no such file or directory");
     }
 
     @Test

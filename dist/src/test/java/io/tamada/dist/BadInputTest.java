@@ -163,7 +163,7 @@ class BadInputTest {
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-xr-xr-x"));
 
         assertThat(refused(yaml(0, "pg1").replace(folder + "/member0/data", locked + "/data")))
-                .contains("postgresql.data_dir", "can't be made by user", locked.toString());
+                .contains("postgresql.data_dir", "cannot be created by user", locked.toString());
     }
 
     @Test

@@ -130,24 +130,24 @@ class DoctorTest {
     private void configuration() {
         fault("did you mean 'name'", edit("name: node1", "nmae: node1"));
         fault(
-                "no store is configured",
+                "no DCS is configured",
                 practice -> practice.yaml = practice.yaml.replaceAll("shelf: .*\n", ""));
         fault(
                 "a leader must have time for two renewal attempts",
                 edit("loop_wait: 10", "loop_wait: 20"));
         fault("2 is below", edit("ttl: 30", "ttl: 2"));
         fault(
-                "given beside tags.nofailover",
+                "is set together with tags.nofailover",
                 p -> p.yaml += "tags: {nofailover: true, failover_priority: 2}\n");
         fault(
-                "other machines can't reach",
+                "other hosts cannot connect to",
                 p ->
                         p.yaml =
                                 p.yaml.replaceFirst(
                                         "connect_address: 127.0.0.2",
                                         "connect_address: 127.0.0.1"));
-        fault("still to be filled in", edit("username: repl", "username: '#FIXME'"));
-        fault("'perhaps' doesn't fit", edit("  pgpass:", "  use_unix_socket: perhaps\n  pgpass:"));
+        fault("replace the placeholder", edit("username: repl", "username: '#FIXME'"));
+        fault("'perhaps' is invalid", edit("  pgpass:", "  use_unix_socket: perhaps\n  pgpass:"));
         fault("max_wal_senders is 1", edit("{max_connections: 100}", "{max_wal_senders: 1}"));
         fault(
                 "wal_log_hints is off",
@@ -155,7 +155,7 @@ class DoctorTest {
                     practice.edit("{max_connections: 100}", "{wal_log_hints: off}");
                     practice.edit("  initdb: [data-checksums]\n", "");
                 });
-        fault("there is no bootstrap.own.command", edit("  initdb:", "  method: own\n  initdb:"));
+        fault("bootstrap.own.command is not set", edit("  initdb:", "  method: own\n  initdb:"));
         fault(
                 "TAMADA_SCOPE is set",
                 p -> p.environment.putAll(Map.of("TAMADA_SCOPE", "a", "PATRONI_SCOPE", "b")));
@@ -404,7 +404,7 @@ class DoctorTest {
                             PosixFilePermissions.fromString("rw-r--r--"));
                 });
         fault(
-                "holds no private key",
+                "contains no PEM private key",
                 practice -> {
                     certificate(practice, "127.0.0.2", Duration.ZERO);
                     practice.edit("node1.key", "ca.crt");
@@ -416,7 +416,7 @@ class DoctorTest {
                     Files.delete(practice.home.resolve("tls/node1.crt"));
                 });
         fault(
-                "holds no certificate",
+                "contains no PEM certificate",
                 practice -> {
                     certificate(practice, "127.0.0.2", Duration.ZERO);
                     practice.edit("node1.crt", "node1.key");

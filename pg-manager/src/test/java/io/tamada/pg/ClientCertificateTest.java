@@ -89,7 +89,7 @@ class ClientCertificateTest extends ServerFixture {
                         SQLException.class,
                         e ->
                                 assertThat(Sql.problem(e))
-                                        .contains(rsa.key().toString(), "another key"));
+                                        .contains(rsa.key().toString(), "does not match"));
         Path stranger = Certificates.authority(folder.resolve("other")).ca();
         assertThatThrownBy(() -> logIn("ec", stranger, ec.key())).hasMessageContaining("SSL error");
     }

@@ -275,7 +275,7 @@ class TlsTest {
         assertThatThrownBy(
                         () -> RestServer.start(settings(certificates.ca(), "none"), node, () -> {}))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("holds no private key");
+                .hasMessageContaining("contains no PEM private key");
     }
 
     private static SSLContext context(@Nullable Path certfile) throws IOException {

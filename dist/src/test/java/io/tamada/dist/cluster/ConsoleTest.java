@@ -96,7 +96,9 @@ class ConsoleTest {
                 () ->
                         text(".leads .name").startsWith(host.name())
                                 && text("#summary")
-                                        .contains(host.name() + " leads · 3 of 3 members well")
+                                        .contains(
+                                                host.name()
+                                                        + " is the leader · 3 of 3 members healthy")
                                 && text("#lease-left").endsWith(" s"));
         assertThat(focused()).as("where the keyboard is afterwards").isEqualTo("Switchover…");
         Eventually.await(
@@ -105,7 +107,7 @@ class ConsoleTest {
                         browser.run("return document.querySelector('#lease').value > 0")
                                 .equals("true"));
         Eventually.await("the journal is shown", () -> text("#journal").contains("lease"));
-        String reason = before.name() + " handed over to " + host.name() + ", as asked.";
+        String reason = before.name() + " handed over to " + host.name() + ", as requested.";
         Eventually.await("it says why", () -> text("#history li").contains(reason));
         assertThat(text("#history li .kind")).isEqualTo("Switchover");
         browser.run("document.querySelector('#history summary').click()");
@@ -113,7 +115,7 @@ class ConsoleTest {
                 "the journals of both tell it step by step",
                 () -> {
                     String steps = text("#history li .steps");
-                    return steps.contains("demoting myself in favour of " + host.name())
+                    return steps.contains("demoting self in favor of " + host.name())
                             && steps.contains("promoted self to leader");
                 });
     }

@@ -225,7 +225,7 @@ class ControlTest {
                             "--force");
             assertThat(ran.out())
                     .contains("Switchover failed, details: 503, ")
-                    .contains("given up after a gap of 2 s");
+                    .contains("aborted after a gap of 2 s");
             assertThat(ran.code()).isEqualTo(3);
         } finally {
             signal("CONT", receiver);

@@ -143,7 +143,7 @@ class ExistingServerTest {
     private void isLeftAloneUntilTheStoreAnswers() throws IOException {
         Eventually.await(
                 "the agent waits for the store",
-                () -> primary.log().contains("waiting for the store"));
+                () -> primary.log().contains("Waiting for the DCS"));
         Eventually.holdsFor(
                 "the server accepts writes",
                 Duration.ofSeconds(5),

@@ -153,7 +153,8 @@ class KubernetesClusterTest {
     private void aRightIsTakenAwayAndGivenBack(AcknowledgedWrites writes) throws Exception {
         Member leader = cluster.awaitPrimary();
         server.forbid(NAMESPACE);
-        String rule = "needs the rule  - {apiGroups: [''], resources: [endpoints], verbs: [patch]}";
+        String rule =
+                "service account: - {apiGroups: [''], resources: [endpoints], verbs: [patch]}";
         Eventually.await("the missing right is told", PATIENCE, () -> leader.log().contains(rule));
         server.allow(NAMESPACE, role);
         awaitHealthy(writes);

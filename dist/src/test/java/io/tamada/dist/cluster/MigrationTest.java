@@ -144,7 +144,7 @@ class MigrationTest {
                     member.start(software);
                     awaitProtected(cluster);
                     assertThat(doctor(member))
-                            .doesNotContain("doesn't let user", "doesn't answer", "not streaming");
+                            .doesNotContain("cannot connect to", "is unreachable", "not streaming");
                 }
             }
             writes.awaitMore(5);

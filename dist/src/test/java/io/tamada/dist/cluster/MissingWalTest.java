@@ -59,7 +59,7 @@ class MissingWalTest {
                                 .json("/patroni")
                                 .at("tamada", "alarm")
                                 .text()
-                                .contains("is gone on " + primary.name()));
+                                .contains("has been removed from " + primary.name()));
         cluster.configure(
                 Map.of("postgresql", Map.of("remove_data_directory_on_missing_wal", true)));
         cluster.awaitHealthy();

@@ -72,12 +72,16 @@ class MistakesTest {
         areTold(
                 Map.of(
                         primary,
-                        List.of("no_such: this server has no such parameter", "'1kB' is not from"),
+                        List.of(
+                                "no_such: unrecognized configuration parameter",
+                                "'1kB' is outside the valid range"),
                         second,
-                        List.of("no program postgres in " + programs, "postgresql.bin_dir"),
+                        List.of(
+                                "executable postgres not found in " + programs,
+                                "postgresql.bin_dir"),
                         third,
-                        List.of("is of PostgreSQL 11", "postgresql.bin_dir")));
-        refusesToRestart(second, "no program postgres");
+                        List.of("was initialized by PostgreSQL 11", "postgresql.bin_dir")));
+        refusesToRestart(second, "executable postgres not found");
 
         change(primary, "postgresql: {parameters: {no_such: null, work_mem: null}}");
         Files.createSymbolicLink(
@@ -104,7 +108,9 @@ class MistakesTest {
         areTold(
                 Map.of(
                         primary,
-                        List.of("there is no library no_such_library", "install it or take it out"),
+                        List.of(
+                                "library no_such_library not found",
+                                "install it or remove it from the list"),
                         second,
                         List.of("callbacks.on_reload", "has not ended in 1 seconds"),
                         third,

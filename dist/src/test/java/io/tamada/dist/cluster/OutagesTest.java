@@ -114,7 +114,7 @@ class OutagesTest {
                     "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE application_name LIKE 'Tamada%'");
         }
 
-        awaitExplanation(cluster, "can't log in", "reload the agent");
+        awaitExplanation(cluster, "cannot log in", "reload the agent");
         staysPrimary(primary);
 
         primary.edit("{postgresql: {authentication: {superuser: {password: changed}}}}");
@@ -160,7 +160,7 @@ class OutagesTest {
                         return primary.rest().get("/patroni").body().contains("connection slots");
                     }
                 });
-        awaitExplanation(cluster, "all connection slots", "raise max_connections");
+        awaitExplanation(cluster, "all connection slots", "increase max_connections");
     }
 
     @Test
@@ -293,7 +293,7 @@ class OutagesTest {
 
         awaitExplanation(
                 cluster,
-                "the checkpoint after the promotion makes no progress",
+                "the checkpoint after the promotion is making no progress",
                 "check the checkpointer");
         assertThat(next.query("SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'"))
                 .isEqualTo("1");
@@ -311,7 +311,7 @@ class OutagesTest {
 
         askForSwitchover(primary, next);
 
-        awaitExplanation(cluster, "'promote' makes no progress", "see in the logs");
+        awaitExplanation(cluster, "'promote' makes no progress", "check the logs");
         cluster.awaitPrimaryAmong(List.of(primary));
         cluster.awaitHealthy();
         assertThat(primary.query("SELECT x FROM public.t")).isEqualTo("1");

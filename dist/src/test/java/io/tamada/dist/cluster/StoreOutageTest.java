@@ -83,7 +83,7 @@ class StoreOutageTest {
         Eventually.await(
                 "it asks for votes in vain",
                 PATIENCE,
-                () -> left.log().contains("not taking over without the votes of"));
+                () -> left.log().contains("not promoting without the votes of"));
 
         Procedure way =
                 new Procedure("fencing.md", "Who stops PostgreSQL").where("MEMBER", left.name());

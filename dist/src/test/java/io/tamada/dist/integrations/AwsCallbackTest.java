@@ -101,7 +101,7 @@ class AwsCallbackTest {
         Ended ended = call("on_start", "replica", "demo");
 
         assertThat(ended.code()).isZero();
-        assertThat(ended.output()).contains("metadata can't be read");
+        assertThat(ended.output()).contains("cannot read the instance metadata");
         assertThat(ec2.requests()).isEmpty();
     }
 

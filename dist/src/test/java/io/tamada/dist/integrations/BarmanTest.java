@@ -144,7 +144,7 @@ class BarmanTest {
                         assertThat(ended.output()).contains("either --barman-model or --reset"));
         assertThat(call(RECOVER, "--datadir=/data", "--loop-wait=soon"))
                 .satisfies(ended -> assertThat(ended.code()).isEqualTo(4))
-                .satisfies(ended -> assertThat(ended.output()).contains("'soon' is no number"));
+                .satisfies(ended -> assertThat(ended.output()).contains("'soon' is not a number"));
         assertThat(barman.requests()).isEmpty();
     }
 }

@@ -115,7 +115,7 @@ class WalGTest {
         walG(backup("\"0/1000000\"", 1000));
         Ended far = restore("other", "--connstring=" + connection);
         assertThat(far.code()).isEqualTo(2);
-        assertThat(far.output()).contains("a copy of the primary is faster");
+        assertThat(far.output()).contains("cloning the primary is faster");
         assertThat(folder.resolve("other")).doesNotExist();
     }
 
@@ -136,7 +136,7 @@ class WalGTest {
         walG(backup("16777216", 1000));
         Ended ended = restore("replica", "--threshold_megabytes=10GB");
         assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.output()).contains("'10GB' is no whole number").hasLineCount(1);
+        assertThat(ended.output()).contains("'10GB' is not an integer").hasLineCount(1);
         assertThat(folder.resolve("replica")).doesNotExist();
     }
 
