@@ -22,7 +22,12 @@
       </excludes>
       <fileMode>0644</fileMode>
     </fileSet>
-    <!-- Not there when it was built without a C compiler. -->
+    <fileSet>
+      <directory>../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- Missing in a build without a C compiler. -->
     <fileSet>
       <directory>../pg-manager/target/native</directory>
       <outputDirectory>libexec</outputDirectory>
@@ -38,9 +43,24 @@
       <outputDirectory />
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>../README.md</source>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../CHANGELOG.md</source>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../CONTRIBUTING.md</source>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
-    <!-- A folder of jars and no merged one: services stay apart, and a start-up cache can be made for exactly this list. -->
+    <!-- Separate jars, not a merged one: service files do not collide, and a startup cache can be built for exactly this list. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
