@@ -46,8 +46,8 @@ class CertificatesTest {
         Certificates next = Certificates.authority(folder.resolve("next"));
         Certificates.Signed before = first.sign("node", "127.0.0.1");
         Certificates.Signed after = next.sign("node", "127.0.0.1");
-        Procedure rest = new Procedure("security.md", "The REST interface");
-        Procedure others = new Procedure("security.md", "PostgreSQL and the embedded store");
+        Procedure rest = new Procedure("security.md", "REST API");
+        Procedure others = new Procedure("security.md", "TLS for PostgreSQL and Raft");
         for (Member member : cluster.members()) {
             install(first, before, member.folder());
             install(next, after, Files.createDirectory(member.folder().resolve("next")));
@@ -96,7 +96,7 @@ class CertificatesTest {
                     () -> showsCertificateOf(member, folder.resolve("next/ca.crt")));
         }
         Member leader = cluster.awaitPrimary();
-        Procedure trial = new Procedure("getting-started.md", "5. Try it before you need it");
+        Procedure trial = new Procedure("getting-started.md", "5. Test a switchover");
         trial.run("tamadactl -c /etc/tamada/node.yml switchover demo --force", all[0]);
         cluster.awaitHealthy();
         assertThat(cluster.awaitPrimary()).isNotSameAs(leader);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a cluster can't mend by itself, mended as docs/operations.md says.
+/// What a cluster can't mend by itself, mended as docs/disaster-recovery.md says.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("full")
@@ -54,9 +54,7 @@ class DisasterTest {
         }
 
         Procedure way =
-                new Procedure(
-                        "operations.md",
-                        "A majority of the embedded store's servers is gone for good");
+                new Procedure("disaster-recovery.md", "The Raft majority is permanently lost");
         way.run("systemctl stop tamada", left);
         way.run("rm -r /var/lib/tamada/store", left);
         way.ends();
@@ -195,12 +193,12 @@ class DisasterTest {
                                         .compareTo(last)
                                 >= 0);
 
-        Procedure restore = new Procedure("operations.md", "All data is lost");
+        Procedure restore = new Procedure("disaster-recovery.md", "All data is lost");
         restore.run("systemctl stop tamada", other, first);
         restore.answering("demo\nYes I am aware\n").run("tamadactl remove demo", first);
         restore.run("mv /var/lib/postgresql/tamada /var/lib/postgresql/tamada.old", first, other);
         first.edit(
-                new Procedure("integrations.md", "A new cluster from a backup")
+                new Procedure("integrations.md", "Bootstrap from a backup")
                         .where("2026-01-31 12:00:00+00", time)
                         .settings(first));
         restore.run("systemctl start tamada", first);

@@ -13,6 +13,7 @@ import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +27,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A primary and its standby, which have run by themselves so far, become a cluster as
-/// docs/operations.md says, and a new member joins them.
+/// docs/existing-server.md says, and a new member joins them.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class ExistingServerTest {
 
+    private static final String PAGE = "existing-server.md";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder;
@@ -90,29 +92,19 @@ class ExistingServerTest {
     @Test
     void serversBecomeMembersWithoutARestart() throws Exception {
         List<String> started = List.of(primary.startTime(), standby.startTime());
-        Procedure takeOver = new Procedure("operations.md", "Take over an existing server");
+        Procedure roles = new Procedure(PAGE, "2. Create the roles");
         for (Account account : Account.values()) {
             String role = account.user() + (account == Account.REPLICATION ? " REPLICATION" : "");
-            takeOver.where(
+            roles.where(
                     role + " PASSWORD 'change-me'",
                     role + " PASSWORD '" + account.password() + "'");
         }
-        takeOver.statements(primary);
-        Map<Member, ConfigDocument> wanted =
-                Map.of(primary, primary.settings(), standby, standby.settings());
-        takeOver.run(
-                "tamada --generate-config /etc/tamada/node.yml"
-                        + " --dsn 'host=127.0.0.1 user=postgres'",
-                primary,
-                standby);
-        for (Map.Entry<Member, ConfigDocument> completed : wanted.entrySet()) {
-            completed.getKey().edit(completed.getValue());
-        }
-        takeOver.run(
-                "tamada --validate-config --ignore-listen-port /etc/tamada/node.yml",
-                primary,
-                standby);
+        roles.statements(primary);
+        generateConfiguration(primary);
+        generateConfiguration(standby);
 
+        Procedure takeOver = new Procedure(PAGE, "4. Start the agent");
+        takeOver.runNext("--validate-config", primary, standby);
         takeOver.run("systemctl enable --now tamada", primary);
         isLeftAloneUntilTheStoreAnswers();
         store.start().serving();
@@ -120,7 +112,7 @@ class ExistingServerTest {
         standby.start();
         newcomer.start();
         cluster.awaitHealthy();
-        assertThat(takeOver.run("tamadactl list", primary)).contains("| Leader ");
+        assertThat(takeOver.runNext("list", primary)).contains("| Leader ");
         takeOver.ends();
         assertThat(List.of(primary.startTime(), standby.startTime())).isEqualTo(started);
         assertThat(newcomer.query("SHOW work_mem")).isEqualTo("5MB");
@@ -138,6 +130,22 @@ class ExistingServerTest {
 
         cluster.switchOver(primary, newcomer);
         cluster.awaitHealthy();
+    }
+
+    private static void generateConfiguration(Member member) throws Exception {
+        ConfigDocument wanted = member.settings();
+        // Only root can give a file away.
+        Procedure generation =
+                new Procedure(PAGE, "3. Generate the configuration")
+                        .where("install -o root -g postgres ", "install ");
+        generation.runNext("--generate-config", member);
+        generation.runNext("install -o root -g postgres ", member);
+        generation.runNext("rm ", member);
+        generation.ends();
+        assertThat(Files.getPosixFilePermissions(member.configuration()))
+                .as("the group postgres can read the file")
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        member.edit(wanted);
     }
 
     private void isLeftAloneUntilTheStoreAnswers() throws IOException {

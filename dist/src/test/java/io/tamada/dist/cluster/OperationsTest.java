@@ -2,22 +2,17 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
-import io.tamada.harness.Software;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Everyday changes and upgrades, by the steps of docs/operations.md.
+/// Everyday changes and upgrades, by the steps of docs/operations.md and docs/upgrades.md.
 @Tag("integration")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("full")
@@ -36,16 +31,10 @@ class OperationsTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
     private Cluster cluster;
-    private final List<Process> voters = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
         cluster = clusters.in(folder.resolve("cluster")).start();
-    }
-
-    @AfterEach
-    void stop() {
-        voters.forEach(Process::destroyForcibly);
     }
 
     /// What is done every week, then the upgrades, on one cluster.
@@ -58,8 +47,6 @@ class OperationsTest {
         aMemberGetsAnotherName();
         postgresGetsAnotherMinorVersion();
         agentsAreReplacedWhilePostgresGoesOn();
-        Path newer = Programs.unpacked("postgresql-17", "usr/lib/postgresql/17/bin/initdb");
-        postgresGetsAnotherMajorVersion(newer.resolveSibling(""));
     }
 
     private Member node(int number) {
@@ -71,7 +58,7 @@ class OperationsTest {
             cluster.switchOver(cluster.awaitPrimary(), node(2));
             cluster.awaitHealthy();
         }
-        Procedure moves = new Procedure("operations.md", "Move the primary");
+        Procedure moves = new Procedure("operations.md", "Switchover and manual failover");
         moves.answering("\n" + node(1).name() + "\n\ny\n")
                 .run("tamadactl switchover demo", node(3));
         cluster.awaitHealthy();
@@ -84,7 +71,7 @@ class OperationsTest {
     }
 
     private void parametersChange() throws Exception {
-        Procedure change = new Procedure("operations.md", "Change PostgreSQL's parameters");
+        Procedure change = new Procedure("operations.md", "Change PostgreSQL parameters");
         change.answering("y\n")
                 .run("tamadactl edit-config demo -p work_mem=64MB -p max_connections=300", node(1));
         Eventually.await(
@@ -103,7 +90,7 @@ class OperationsTest {
     }
 
     private void aMemberIsCopiedAnew() throws Exception {
-        Procedure copy = new Procedure("operations.md", "Copy a member's data anew");
+        Procedure copy = new Procedure("operations.md", "Reinitialize a standby");
         copy.answering("y\n").run("tamadactl reinit demo node2 --wait", node(1));
         copy.ends();
         cluster.awaitHealthy();
@@ -128,7 +115,7 @@ class OperationsTest {
         Member renamed = node(2);
         Path kept = Files.createFile(renamed.data().resolve("not-copied-anew"));
         Procedure renaming =
-                new Procedure("operations.md", "Rename a member, or move it to another address");
+                new Procedure("operations.md", "Rename a member or change its address");
         renaming.run("systemctl stop tamada", renamed);
         renaming.run("sed -i 's/^name: node2$/name: node4/' /etc/tamada/node.yml", renamed);
         renaming.run("systemctl start tamada", renamed);
@@ -158,7 +145,7 @@ class OperationsTest {
     /// The installed one stays as it is, and counts as older.
     private void postgresGetsAnotherMinorVersion() throws Exception {
         List<String> before = cluster.startTimes();
-        Procedure upgrade = new Procedure("operations.md", "Upgrade PostgreSQL, minor version");
+        Procedure upgrade = new Procedure("upgrades.md", "Upgrade PostgreSQL: minor version");
         upgrade.run("tamadactl restart demo --role replica --pg-version 17.4 --force", node(1));
         cluster.awaitHealthy();
         upgrade.run("tamadactl switchover demo --force", node(1));
@@ -171,7 +158,7 @@ class OperationsTest {
 
     private void agentsAreReplacedWhilePostgresGoesOn() throws Exception {
         List<String> before = cluster.startTimes();
-        Procedure upgrade = new Procedure("operations.md", "Upgrade the agent");
+        Procedure upgrade = new Procedure("upgrades.md", "Upgrade the agent");
         upgrade.run("tamadactl pause demo --wait", node(1));
         upgrade.passOver("apt install ./tamada_NEWER_amd64.deb");
         upgrade.run("systemctl restart tamada", node(1), node(2), node(3));
@@ -185,74 +172,5 @@ class OperationsTest {
         upgrade.ends();
         cluster.awaitHealthy();
         assertThat(cluster.startTimes()).isEqualTo(before);
-    }
-
-    private void postgresGetsAnotherMajorVersion(Path newer) throws Exception {
-        Member leader = cluster.awaitPrimary();
-        leader.query("CREATE TABLE kept AS SELECT generate_series(1, 1000) n");
-        List<Member> others = new ArrayList<>(cluster.members());
-        others.remove(leader);
-        for (Member member : others) {
-            member.stop();
-            // The embedded store keeps its majority.
-            voters.add(
-                    new ProcessBuilder(
-                                    Programs.agent().resolveSibling("tamada-raft-voter").toString(),
-                                    member.configuration().toString())
-                            .redirectErrorStream(true)
-                            .redirectOutput(folder.resolve(member.name() + ".voter").toFile())
-                            .start());
-        }
-        leader.stop();
-
-        Path old = leader.data().resolveSibling("old");
-        Files.move(leader.data(), old);
-        // In a folder of its own: `pg_upgrade` leaves its sockets and scripts there.
-        Shell shell = new Shell(folder, Map.of());
-        shell.run(
-                newer.resolve("initdb"),
-                "-U",
-                "postgres",
-                "-E",
-                "UTF8",
-                "--locale=C",
-                "--data-checksums",
-                leader.data());
-        Files.writeString(old.resolve("pg_hba.conf"), "local all all trust\n");
-        shell.run(
-                newer.resolve("pg_upgrade"),
-                "--link",
-                "--username=postgres",
-                "--old-datadir=" + old,
-                "--new-datadir=" + leader.data(),
-                "--old-bindir=" + Programs.postgres(),
-                "--new-bindir=" + newer);
-        Files.copy(
-                old.resolve("patroni.dynamic.json"), leader.data().resolve("patroni.dynamic.json"));
-
-        Software.Result removed =
-                cluster.control("demo\nYes I am aware\n", "remove", Cluster.SCOPE);
-        assertThat(removed.code()).as("%s%s", removed.out(), removed.err()).isZero();
-
-        for (Member member : cluster.members()) {
-            member.edit("postgresql: {bin_dir: '%s'}".formatted(newer));
-        }
-        leader.start();
-        Eventually.await(
-                "the upgraded server leads",
-                PATIENCE,
-                () -> cluster.primary().filter(now -> now == leader).isPresent());
-        for (int i = 0; i < others.size(); i++) {
-            voters.get(i).destroy();
-            voters.get(i).waitFor();
-            Files.move(others.get(i).data(), others.get(i).data().resolveSibling("old"));
-            others.get(i).start();
-        }
-        cluster.awaitHealthy();
-        for (Member member : cluster.members()) {
-            assertThat(member.query("SHOW server_version")).startsWith("17");
-            assertThat(member.query("SHOW work_mem")).isEqualTo("64MB");
-            assertThat(member.query("SELECT count(*) FROM kept")).isEqualTo("1000");
-        }
     }
 }

@@ -10,12 +10,14 @@ import io.tamada.harness.Member;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// A procedure of the documentation, carried out with the words that stand there: a command that
 /// the page doesn't have next fails, and so does one that the test leaves out.
@@ -26,20 +28,29 @@ final class Procedure {
     private static final Pattern SERVICE =
             Pattern.compile("systemctl (enable|disable|start|stop|restart)(?: --now)? tamada");
 
-    /// Pages leave out the configuration file after they have named it once.
+    /// Programs that refuse root, or would leave files that the service cannot read.
+    private static final Pattern NOT_FOR_ROOT = Pattern.compile("(tamada |/usr/lib/postgresql/).*");
+
+    /// Pages leave out the configuration file after they have named it once. The tests run as one
+    /// user, so `runuser` models the package's permissions: `postgres` cannot write that file.
     private static final String SHORT =
             """
             tamadactl() {
                 [ "$1" = -c ] || set -- -c /etc/tamada/node.yml "$@"
                 command tamadactl "$@"
             }
+            runuser() {
+                [ "$1 $2 $3" = "-u postgres --" ] || return 1
+                chmod u-w /etc/tamada/node.yml && "${@:4}" && chmod u+w /etc/tamada/node.yml
+            }
             """;
 
     private final Page page;
     private final String heading;
     private final Deque<String> left;
-    private final Map<String, String> meanings = new LinkedHashMap<>();
+    private final Map<String, String> meanings = new HashMap<>();
     private String input = "";
+    private Account login = Account.SUPERUSER;
 
     /// @param page of `docs/`
     Procedure(String page, String heading) throws IOException {
@@ -60,11 +71,25 @@ final class Procedure {
         return this;
     }
 
+    /// Whose password the next command is given, instead of the superuser's.
+    Procedure loggingInAs(Account account) {
+        login = account;
+        return this;
+    }
+
+    /// Runs the next command as the page has it, after checking that it contains `part`.
+    String runNext(String part, Member... machines) throws IOException, InterruptedException {
+        String command = left.element();
+        assertThat(command).as("what %s has next", this).contains(part);
+        return run(command, machines);
+    }
+
     /// Runs the next command on these machines, one after the other.
     ///
     /// @return what it said on the last of them
     String run(String command, Member... machines) throws IOException, InterruptedException {
         passOver(command);
+        assertThat(command).as("a command that root runs").doesNotMatch(NOT_FOR_ROOT);
         String said = "";
         for (Member machine : machines) {
             Matcher service = SERVICE.matcher(command);
@@ -77,6 +102,7 @@ final class Procedure {
             }
         }
         input = "";
+        login = Account.SUPERUSER;
         return said;
     }
 
@@ -118,7 +144,7 @@ final class Procedure {
         }
     }
 
-    private static Shell shell(Member machine) throws IOException {
+    private Shell shell(Member machine) throws IOException {
         return new Shell(
                 machine.folder(),
                 Map.of(
@@ -135,20 +161,29 @@ final class Procedure {
                         "PGUSER",
                         "postgres",
                         "PGPASSWORD",
-                        Account.SUPERUSER.password()));
+                        login.password()));
     }
 
+    /// Replaces in one pass, longest match first, so that no replacement is rewritten again.
     private String here(String text, Member machine) {
-        String result = text;
-        for (Map.Entry<String, String> meaning : meanings.entrySet()) {
-            result = result.replace(meaning.getKey(), meaning.getValue());
-        }
-        return result.replace("/etc/tamada/node.yml", machine.configuration().toString())
-                .replace("/etc/tamada", machine.folder().toString())
-                .replace("/var/lib/tamada", machine.folder().toString())
-                .replace("/var/lib/postgresql/tamada", machine.data().toString())
-                .replace("change-me", Account.OPERATOR.password())
-                .replaceAll("\\bnode(?=\\d)", Cluster.NAME_PREFIX);
+        Map<String, String> all = new HashMap<>();
+        all.put("/etc/tamada/node.yml", machine.configuration().toString());
+        all.put("/etc/tamada", machine.folder().toString());
+        all.put("/var/lib/tamada", machine.folder().toString());
+        all.put("/var/lib/postgresql/tamada", machine.data().toString());
+        all.put("/var/lib/postgresql", machine.folder().toString());
+        all.put("change-me", Account.OPERATOR.password());
+        all.putAll(meanings);
+        String written =
+                all.keySet().stream()
+                        .sorted(Comparator.comparingInt(String::length).reversed())
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("|", "", "|\\bnode(?=\\d)"));
+        return Pattern.compile(written)
+                .matcher(text)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(
+                                all.getOrDefault(found.group(), Cluster.NAME_PREFIX)));
     }
 
     @Override

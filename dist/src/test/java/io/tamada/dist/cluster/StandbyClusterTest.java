@@ -63,7 +63,7 @@ class StandbyClusterTest {
     private void theSecondFollowsTheFirst() throws Exception {
         east.start();
         east.awaitHealthy();
-        Procedure second = procedure("A second place: a standby cluster", east);
+        Procedure second = procedure("Create a standby cluster", east);
         second.run(
                 "tamadactl edit-config east -s slots.elsewhere.type=physical --force", one(east));
         second.ends();
@@ -91,7 +91,7 @@ class StandbyClusterTest {
                         .script(one(east));
         try {
             awaitHeartbeat(west);
-            Procedure promotion = procedure("The first place is lost", east);
+            Procedure promotion = procedure("Promote after a site failure", east);
             promotion.run("tamadactl promote-cluster west --force", one(west));
             promotion.ends();
             west.awaitHealthy();
@@ -108,7 +108,7 @@ class StandbyClusterTest {
 
     private void theFirstIsBackAndFollows() throws Exception {
         easternStore.start().serving();
-        Procedure back = procedure("The first place is back", west);
+        Procedure back = procedure("Rejoin the failed site", west);
         back.run(
                 "tamadactl edit-config east -s standby_cluster.host=10.1.0.1,10.1.0.2,10.1.0.3"
                         + " -s standby_cluster.port=5432 --force",
@@ -120,7 +120,7 @@ class StandbyClusterTest {
     }
 
     private void bothChangeTheirRoles() throws Exception {
-        Procedure change = procedure("Both places change their roles", east);
+        Procedure change = procedure("Switch over between sites", east);
         change.run(
                 "tamadactl demote-cluster west --host 10.0.0.1,10.0.0.2,10.0.0.3 --port 5432 --primary-slot-name elsewhere --force",
                 one(west));
@@ -135,7 +135,7 @@ class StandbyClusterTest {
 
     /// @param followed the place that the other one is told to follow, if any is
     private Procedure procedure(String heading, Cluster followed) throws IOException {
-        return new Procedure("operations.md", heading)
+        return new Procedure("standby-cluster.md", heading)
                 .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                 .where("10.1.0.1,10.1.0.2,10.1.0.3", hosts(west))
                 .where("5432", one(followed).postgresPort())

@@ -86,7 +86,8 @@ class StoreOutageTest {
                 () -> left.log().contains("not promoting without the votes of"));
 
         Procedure way =
-                new Procedure("fencing.md", "Who stops PostgreSQL").where("MEMBER", left.name());
+                new Procedure("failsafe.md", "Recover from the loss of a majority")
+                        .where("MEMBER", left.name());
         way.run("tamadactl edit-config --set failsafe_mode=off --force", left);
         way.run("tamadactl failover --candidate MEMBER --force", left);
         way.ends();
