@@ -54,7 +54,7 @@ is_built() { [ -x dist/target/tamada/bin/tamada ] && [ -r "$build_stamp" ] && [ 
 # sources: a checksum of all that goes into the distribution. Times would not tell of files that went away, or came with an old one.
 sources() {
     find . \( -name .git -o -name target -o -path '*/src/test' \) -prune -o \
-        -type f \( -path '*/src/main*' -o -path './dev/*/*.java' -o -name pom.xml -o -path ./LICENSE \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
+        -type f \( -path '*/src/main*' -o -path './dev/*/*.java' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
 
 # copy_tools FOLDER: copies the classes of the programs in dev/, with all that they need beside the distribution's lib/.
@@ -144,13 +144,13 @@ require_clock() {
 # For the tests of the console. Without them those tests are skipped, and the test report names them.
 require_browser() {
     command -v chromedriver >/dev/null && command -v chromium >/dev/null || install chromium chromium-driver ||
-        say "Chromium and its driver can't be had (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
+        say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
 }
 
 # For the test of its configuration in docs/haproxy.md, which is skipped without it.
 require_proxy() {
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || install haproxy ||
-        say "HAProxy can't be had (Debian: haproxy); its test is skipped." >&2
+        say "HAProxy could not be installed (Debian: haproxy); its test is skipped." >&2
 }
 
 # As root: package lists, which unpacking needs and only root can fetch.

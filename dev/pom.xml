@@ -19,6 +19,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- Files that are older than this check. -->
+    <errorprone.excluded>.*/dev/(faults/.*|load/.*|demo/(Screen|Record).java)</errorprone.excluded>
   </properties>
 
   <dependencies>

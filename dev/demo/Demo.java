@@ -100,21 +100,21 @@ public final class Demo {
 
     private void play(boolean keep) throws IOException, InterruptedException {
         long begin = time.nanos();
-        screen.title(size + (size == 1 ? " member" : " members") + " with an embedded store"
+        screen.title(size + (size == 1 ? " member" : " members") + " with the embedded DCS"
                 + (synchronous ? ", synchronous replication" : ""));
         cluster.start();
         screen.await("a primary accepts writes", PATIENCE, () -> cluster.primary().isPresent());
         try (AcknowledgedWrites writer = new AcknowledgedWrites(cluster.members(), WRITE_PAUSE, WRITE_PAUSE)) {
             screen.await("first write acknowledged", PATIENCE, () -> writer.count() > 0);
             whole();
-            screen.say("from the start to here: " + Screen.seconds(Duration.ofNanos(time.nanos() - begin)));
+            screen.say("time since the start: " + Screen.seconds(Duration.ofNanos(time.nanos() - begin)));
             show();
 
-            screen.title("writes flow");
+            screen.title("continuous writes");
             long from = time.nanos();
             int before = writer.count();
-            screen.await("one hundred more acknowledged", PATIENCE, () -> writer.count() >= before + 100);
-            screen.say("longest gap between two: " + writer.longestGapSince(from).toMillis() + " ms");
+            screen.await("100 more writes acknowledged", PATIENCE, () -> writer.count() >= before + 100);
+            screen.say("longest write gap: " + writer.longestGapSince(from).toMillis() + " ms");
 
             postmasterKilled(writer);
             if (size > 1) {
@@ -144,7 +144,7 @@ public final class Demo {
                 "the primary's host dies (agent and PostgreSQL killed at once)", "lost host", writer, primary::killHost);
         screen.say(primary().name() + " took over");
         if (primary().name().equals(primary.name())) {
-            throw new StepFailed("the dead member is still said to be the primary");
+            throw new StepFailed("the dead member is still listed as the primary");
         }
         limit(result, HOST_GAP_MAX);
         show();
@@ -190,7 +190,7 @@ public final class Demo {
         event.happen();
         screen.await("writes are acknowledged again", PATIENCE, () -> writer.connections() > before);
         int count = writer.count();
-        screen.await("and go on", PATIENCE, () -> writer.count() > count + 20 && cluster.primary().isPresent());
+        screen.await("writes continue", PATIENCE, () -> writer.count() > count + 20 && cluster.primary().isPresent());
         Result result = new Result(step, writer.longestGapSince(from), Math.max(0, writer.lost().size() - lostEarlier));
         results.add(result);
         screen.say("write gap: " + result.gap().toMillis() + " ms; acknowledged writes lost: " + result.lost());
@@ -221,7 +221,7 @@ public final class Demo {
     }
 
     private Member primary() {
-        return cluster.primary().orElseThrow(() -> new StepFailed("no member says that it is the primary"));
+        return cluster.primary().orElseThrow(() -> new StepFailed("no member reports that it is the primary"));
     }
 
     private void show() throws IOException, InterruptedException {
@@ -243,14 +243,14 @@ public final class Demo {
         String ports = String.join(
                 ",", cluster.members().stream().map(m -> Integer.toString(m.postgresPort())).toList());
         Path passwords = PrivateFiles.write(folder.resolve("password"), passwordLine(Account.APPLICATION) + passwordLine(Account.SUPERUSER));
-        screen.title("the cluster goes on");
+        screen.title("the cluster keeps running");
         screen.say("PGPASSFILE=" + passwords + " psql 'host=" + hosts + " port=" + ports
                 + " user=app dbname=postgres target_session_attrs=read-write'");
         Member first = cluster.members().getFirst();
         screen.say("as superuser, on " + first.name() + ": PGPASSFILE=" + passwords + " psql -h " + first.folder() + " -p "
                 + first.postgresPort() + " -U postgres");
         screen.say("configuration and logs: " + folder);
-        screen.say("to end it: ./demo --stop " + folder);
+        screen.say("to stop it: ./demo --stop " + folder);
     }
 
     private static String passwordLine(Account account) {

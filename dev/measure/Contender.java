@@ -87,9 +87,9 @@ final class Contender {
                                                 all.size() < 2
                                                         ? ""
                                                         : " ("
-                                                                + all.getFirst().split(" ")[0]
+                                                                + all.getFirst().split(" ", -1)[0]
                                                                 + "–"
-                                                                + all.getLast().split(" ")[0]
+                                                                + all.getLast().split(" ", -1)[0]
                                                                 + ")"));
         return what == Measure.OTHERS_LOST ? median : median + range;
     }

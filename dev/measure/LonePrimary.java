@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// lease, so the expiry can be seen.
 final class LonePrimary implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final EtcdStore etcd;
     private final TcpProxy way;

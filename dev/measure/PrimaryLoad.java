@@ -116,13 +116,13 @@ final class PrimaryLoad {
             boolean complete =
                     body > 4
                             && (ended
-                                    || length > 0
+                                    || (length > 0
                                             && length < body
                                             && text.length() - body
                                                     >= Integer.parseInt(
                                                             text.substring(
                                                                     length + 16,
-                                                                    text.indexOf('\r', length))));
+                                                                    text.indexOf('\r', length)))));
             if (ended && body < 4) {
                 throw new IOException("no answer");
             }

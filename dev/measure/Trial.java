@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class Trial implements AutoCloseable {
 
     private static final int SIZE = 3;
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /// A new primary that has accepted writes for so long is there to stay.
     private static final Duration SETTLED = Duration.ofMillis(500);

@@ -57,9 +57,10 @@ launch() {
     cache=${cache:-$tamada_home/lib/tamada-$release.aot}
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) cache= ;; esac
     [ -z "$tamada_cache_output" ] && fits "$cache" || cache=
-    # Options for looking into the JVM: later ones may not know them.
+    # Diagnostic options, which later JVMs may not know. The intervals keep two idle JVM threads from waking several times a second.
     diagnostic=
-    [ "$major" -gt 25 ] || diagnostic="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTRecordTraining -XX:-AOTReplayTraining"
+    [ "$major" -gt 25 ] || diagnostic="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTRecordTraining -XX:-AOTReplayTraining
+        -XX:AsyncDeflationInterval=10000 -XX:ServiceThreadCleanupInterval=10000"
     # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS and `diagnostic` are lists
     become "$java_home/bin/java" \
         -XX:+UseSerialGC "-Xmx$heap" -Xms4m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 \

@@ -60,6 +60,6 @@ member_cache() {
         rm -f "$folder"/tamada-*-java-*.aot
         tamada_cache_output=$cache
     else
-        echo "${0##*/}: TAMADA_START_CACHE: $folder is no folder that can be written; nothing is kept there" >&2
+        echo "${0##*/}: TAMADA_START_CACHE: $folder is not a writable directory; no class cache is saved" >&2
     fi
 }

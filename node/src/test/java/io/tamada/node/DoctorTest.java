@@ -110,7 +110,7 @@ class DoctorTest {
         access();
         store();
         certificates();
-        // At least 95 of a hundred have to be named.
+
         List<String> missed = new ArrayList<>();
         int number = 0;
         for (Map.Entry<String, Seed> seed : seeds.entrySet()) {
@@ -124,7 +124,7 @@ class DoctorTest {
             assertThat(practice.code).as(seed.getKey()).isNotZero();
         }
         assertThat(seeds).hasSizeGreaterThanOrEqualTo(60);
-        assertThat(missed).hasSizeLessThanOrEqualTo(seeds.size() / 20);
+        assertThat(missed).isEmpty();
     }
 
     private void configuration() {

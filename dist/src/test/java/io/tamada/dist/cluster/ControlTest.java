@@ -88,7 +88,7 @@ class ControlTest {
         assertThat(output("dsn", "-m", "pg2")).isEqualTo(address(cluster.member("pg2")));
         assertThat(output("version", "demo")).contains("pg1: Patroni 4.").contains(" PostgreSQL ");
         assertThat(output("history")).contains("| TL | ");
-        assertThat(output("why", "--since", "1h")).contains(leader + ": ");
+        assertThat(output("why")).startsWith("Leader: " + leader).contains(leader + ": [");
         Eventually.await(
                 "a server of the store leads", () -> output("store-servers").contains("Leader"));
     }
@@ -119,7 +119,7 @@ class ControlTest {
                 () -> {
                     assertThat(output("doctor"))
                             .contains("can take over when the leader fails")
-                            .endsWith("All is well\n");
+                            .endsWith("All checks passed\n");
                     return true;
                 });
     }
@@ -154,7 +154,7 @@ class ControlTest {
                 "it is known that every member needs a restart",
                 Duration.ofSeconds(60),
                 () -> output("list").split("max_connections: 50->60", -1).length == 4);
-        assertThat(run("doctor").out()).contains("settings wait for a restart: max_connections");
+        assertThat(run("doctor").out()).contains("pending restart: max_connections");
         assertThat(output("restart", "demo", "--pending", "--force"))
                 .contains("Success: restart on member " + leader);
         cluster.awaitHealthy();
@@ -193,7 +193,7 @@ class ControlTest {
         Member first = cluster.awaitPrimary();
         String next = aReplica().name();
         assertThat(output("switchover", "--dry-run", "--candidate", next))
-                .contains("ok       " + next + ": it streams")
+                .contains("ok       " + next + ": streaming; replication lag is")
                 .contains(first.name() + " would hand over to " + next);
         assertThat(cluster.awaitPrimary()).isSameAs(first);
         Software.Result asked = answering("\n" + next + "\n\ny\n", "switchover");
@@ -328,7 +328,7 @@ class ControlTest {
                     switchover --force --leader pg9           | Error: Member pg9 is not the leader of cluster demo
                     switchover nobody --force                 | Error: This cluster has no leader
                     reinit whole pg9 --force                  | Error: No replica among provided members
-                    remove-store-server 127.0.0.1:1 --force   | Error: 127.0.0.1:1 is not a server of the store; there are
+                    remove-store-server 127.0.0.1:1 --force   | Error: 127.0.0.1:1 is not a DCS server; the servers are
                     """)
     void badInputIsOneLineAndChangesNothing(String arguments, String error) throws Exception {
         Software.Result ran = run(arguments.strip().split(" "));

@@ -186,7 +186,7 @@ class PoolerTest {
         standby.killHost();
     }
 
-    private enum Step {
+    enum Step {
         WAITING_FOR_TRANSACTIONS,
         STOPPING,
         PROMOTING

@@ -178,6 +178,9 @@ final class FollowerRules {
         if (proof != null) {
             return proof;
         }
+        if (s.leader().equals(d.me()) && !d.paused()) {
+            return d.hold(Rule.LEASE_NOT_REGAINED);
+        }
         Decision probe = LeaderProbe.decide(d, s.view());
         if (probe != null) {
             return probe;

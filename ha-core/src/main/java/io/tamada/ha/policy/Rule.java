@@ -171,6 +171,9 @@ public enum Rule {
     WAIT_FOR_LEASE_END(
             Topic.NOBODY_LEADS,
             "the leader key disappeared early: waiting until the lease of %s expires or that member stops"),
+    LEASE_NOT_REGAINED(
+            Topic.NOBODY_LEADS,
+            "the leader key names this member, which could not reacquire the lease"),
     PRIMARY_WITHOUT_LEASE_IN_PAUSE(Topic.NOBODY_LEADS, "continue to run as primary without lock"),
     RACE_AFTER_FAILED_PROMOTE(
             Topic.NOBODY_LEADS, "skipping the leader race after a recent failed promotion"),

@@ -127,4 +127,10 @@ class VanishedLeaseRulesTest {
         assertThat(asked(vanished(followerThatProbed()).later(Duration.ofSeconds(2)).turn()))
                 .contains(Given.B);
     }
+
+    /// This is a wait, which raises an alarm when it lasts.
+    @Test
+    void a_standby_that_cannot_reacquire_its_own_key_does_not_claim_to_follow() {
+        given().leader("a").deniesLease(Rule.LEASE_REGAINED).turn().holds(Rule.LEASE_NOT_REGAINED);
+    }
 }

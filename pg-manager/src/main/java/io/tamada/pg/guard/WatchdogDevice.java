@@ -1,6 +1,7 @@
 package io.tamada.pg.guard;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// An open watchdog device. Its timer starts when it is opened and restarts at each keepalive.
@@ -8,6 +9,10 @@ interface WatchdogDevice {
 
     /// @throws IOException if the device cannot be used
     static WatchdogDevice open(WatchdogSettings.Driver driver, Path device) throws IOException {
+        if (Files.notExists(device)) {
+            // Linking the native calls would delay the first promotion.
+            throw new IOException("No such file or directory");
+        }
         DeviceFile file = DeviceFile.open(device);
         return switch (driver) {
             case LINUX -> new KernelWatchdog(file);

@@ -1,11 +1,13 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.config.Parameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Removes stale lock files of a killed server that PostgreSQL does not remove itself.
@@ -30,9 +32,16 @@ public final class LockFiles {
 
     /// Removes the lock files of the sockets that the server will create, unless they belong to
     /// another server.
-    void releaseSockets() throws InterruptedException {
+    void releaseSockets(Parameters written) throws InterruptedException {
+        String parameter = "unix_socket_directories";
+        // Asking the server binary takes longer.
+        String own =
+                instance.autoConf.setsAny(Set.of(parameter))
+                        ? null
+                        : written.values().get(parameter);
+        String directories = own != null ? own : instance.configured(parameter);
         String name = ".s.PGSQL." + instance.settings.listen.firstPort() + ".lock";
-        for (String directory : instance.configured("unix_socket_directories").split(",", -1)) {
+        for (String directory : directories.split(",", -1)) {
             removeIf(
                     instance.data.root().resolve(directory.strip().replace("\"", "")).resolve(name),
                     lines -> hasNoPid(lines) || namesThisData(lines));

@@ -102,7 +102,7 @@ public final class ServerStart {
             makeDirectories(parameters);
             LockFiles locks = new LockFiles(instance);
             locks.releaseData();
-            locks.releaseSockets();
+            locks.releaseSockets(parameters);
             ServerLog log = ServerLog.openAt(instance.serverLog());
             OsProcess process = launch(instance, parameters, fence);
             return process == null ? died(log) : awaitReady(instance, process, log, by);

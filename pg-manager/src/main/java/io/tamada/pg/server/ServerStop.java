@@ -27,6 +27,8 @@ public final class ServerStop {
 
     private static final System.Logger LOG = System.getLogger(ServerStop.class.getName());
     private static final Duration POLL = Duration.ofMillis(5);
+    private static final int CHECKPOINTS_MAX = 3;
+    private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
@@ -88,12 +90,7 @@ public final class ServerStop {
         boolean ready = instance.status(running.file()).equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
-            ProgressMeter meter =
-                    ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
-            Checkpoint.run(
-                    instance.local(),
-                    how.checkpointWithin(),
-                    () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
+            checkpoint(instance, how.checkpointWithin());
         }
         progress.state(PostgresState.STOPPING);
         progress.detail("stopping");
@@ -114,6 +111,34 @@ public final class ServerStop {
         }
         changes.notifyListeners();
         return TaskResult.success();
+    }
+
+    /// Clients wait for the shutdown checkpoint, which writes what was dirtied during the previous
+    /// checkpoint. Under load, each repetition shortens the next.
+    ///
+    /// @param within for all checkpoints together; null for as long as they make progress
+    private void checkpoint(PostgresInstance instance, @Nullable Duration within)
+            throws InterruptedException {
+        Deadline by = within == null ? null : Deadline.after(time, within);
+        ProgressMeter meter =
+                ProgressMeter.ofWork(time, () -> ServerProcesses.checkpointer(instance));
+        long previous = Long.MAX_VALUE;
+        for (int round = 0; round < CHECKPOINTS_MAX; round++) {
+            long started = time.nanos();
+            boolean done =
+                    Checkpoint.run(
+                            instance.local(),
+                            by == null ? null : by.remaining(),
+                            () -> meter.hasStalledFor(ShutdownWatch.stallLimit(instance)));
+            long took = time.nanos() - started;
+            if (!done
+                    || took < QUICK_CHECKPOINT.toNanos()
+                    || took > previous / 2
+                    || (by != null && by.remaining().toNanos() < took)) {
+                return;
+            }
+            previous = took;
+        }
     }
 
     private boolean signalAndWait(PostgresInstance instance, OsProcess process, How how)

@@ -26,6 +26,9 @@ public final class WalRecords {
             Pattern.compile(
                     "error in WAL record at [0-9A-F]+/[0-9A-F]+: invalid record length at ([0-9A-F]+/[0-9A-F]+)");
 
+    private static final long SEGMENT_BYTES_MIN = 1 << 20;
+    private static final long PAGE_HEADER_BYTES_MAX = 40;
+
     private static final Map<String, String> ENGLISH = Map.of("LANG", "C", "LC_ALL", "C");
 
     private final DataDirectory data;
@@ -52,6 +55,10 @@ public final class WalRecords {
         if (!record.manager().equals("XLOG")
                 || !record.description().toLowerCase(java.util.Locale.ROOT).contains("shutdown")) {
             return null;
+        }
+        if (checkpoint.value() % SEGMENT_BYTES_MIN > PAGE_HEADER_BYTES_MAX) {
+            // Only the first record of a segment can follow a WAL switch.
+            return new ControlData.Shutdown(checkpoint, checkpoint);
         }
         WalRecord before = parse(dump(timeline, record.previous(), 1, atMost).out());
         boolean isSwitch =
