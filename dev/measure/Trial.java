@@ -154,7 +154,7 @@ final class Trial implements AutoCloseable {
         if (before.requests().isPresent() && after.requests().isPresent()) {
             contender.measured(
                     Measure.STORE_REQUESTS,
-                    (after.requests().get() - before.requests().get()) / minutes);
+                    Math.rint((after.requests().get() - before.requests().get()) / minutes));
         }
     }
 
