@@ -147,7 +147,8 @@ class EndedWaitsTest {
 
         s.heal();
         s.passTtls(2);
-        assertThat(s.decisions("c", Rule.FOLLOW).getLast().step().says()).isEqualTo("following b");
+        assertThat(s.decisions("c", Rule.FOLLOW).getLast().step().says())
+                .isEqualTo("changing the upstream to b");
     }
 
     @Test

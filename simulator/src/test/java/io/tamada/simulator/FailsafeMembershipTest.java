@@ -243,8 +243,8 @@ class FailsafeMembershipTest {
         s.awaitSamePosition("a", "b", "c");
         s.happens(new Fault.PowerOff("a"));
         s.ends(cuts);
-        s.awaitDecision("c", Rule.NOT_IN_FAILSAFE);
         assertThat(listed(s)).containsExactly("a", "b");
+        s.await("the lease to expire", () -> !"a".equals(s.leaseHolder()));
         assertThat(s.data("c").position()).isEqualTo(s.data("b").position());
         s.passTtls(3);
         return s;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MissingLogTest {
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void theyAreCopiedAnewOneAfterTheOther(long seed) {
         Scenario s = new Scenario(seed, Variant.PRODUCTION, Map.of());
         String primary = s.primary();

@@ -95,7 +95,8 @@ final class MissingWalRules {
             boolean goesFirst =
                     other.lacksWal()
                             && (other.name().compareTo(d.me()) < 0
-                                    || other.state().equals(PostgresState.STOPPING.text()));
+                                    || other.state().equals(PostgresState.STOPPING.text())
+                                    || other.state().equals(PostgresState.STOPPED.text()));
             if (!other.name().equals(d.me())
                     && (goesFirst || other.state().equals(PostgresState.CREATING_REPLICA.text()))) {
                 return other.name() + " is reinitialized first";

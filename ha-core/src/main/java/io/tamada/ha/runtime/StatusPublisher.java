@@ -367,7 +367,14 @@ final class StatusPublisher {
                 own.put(MemberStatus.LEASE_TTL, lease.grant().ttl().toMillis());
             }
         }
-        if (seen.missingWal() != null) {
+        // The others wait for this member until it has data again, even if a copy fails.
+        boolean replacesData =
+                memory.clonedForWalNanos() != null
+                        && (now.postgres() instanceof LocalPostgres.NoData
+                                || tasks.view()
+                                        instanceof
+                                        TaskView.Running(PostgresTask.Reinitialize _, _, _));
+        if (seen.missingWal() != null || replacesData) {
             own.put(MemberStatus.MISSING_WAL, true);
         }
         if (now.taskDetail() != null) {

@@ -109,7 +109,8 @@ public final class Routes implements AutoCloseable {
                 reads::readiness);
         read(
                 "/cluster",
-                Operation.of("Returns the cluster members, as last read from the DCS.")
+                Operation.of(
+                                "Returns the cluster members, with every change that the DCS has reported to this member.")
                         .answers(
                                 200,
                                 "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")
