@@ -108,6 +108,7 @@
               <excludes>
                 <exclude>**/BadInputTest.java</exclude>
                 <exclude>**/ConfigureTest.java</exclude>
+                <exclude>**/DropInTest.java</exclude>
                 <exclude>**/SpiloTest.java</exclude>
                 <exclude>**/cluster/*Test.java</exclude>
               </excludes>
@@ -128,6 +129,7 @@
               <includes>
                 <include>**/BadInputTest.java</include>
                 <include>**/ConfigureTest.java</include>
+                <include>**/DropInTest.java</include>
                 <include>**/SpiloTest.java</include>
                 <include>**/cluster/*Test.java</include>
               </includes>

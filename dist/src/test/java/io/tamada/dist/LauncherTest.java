@@ -131,7 +131,7 @@ class LauncherTest {
         assertThat(arguments("TAMADA_START_CACHE=" + own)).contains("-XX:AOTCache=" + cache);
 
         assertThat(arguments("TAMADA_START_CACHE=/nowhere"))
-                .startsWith("tamada: TAMADA_START_CACHE: /nowhere is no folder")
+                .startsWith("tamada: TAMADA_START_CACHE: /nowhere is not a writable directory")
                 .doesNotContain("AOTCache");
     }
 
