@@ -144,7 +144,7 @@ class MigrationTest {
                     member.start(software);
                     awaitProtected(cluster);
                     assertThat(doctor(member))
-                            .doesNotContain("cannot connect to", "is unreachable", "not streaming");
+                            .doesNotContain(" as user ", "is unreachable", "not streaming");
                 }
             }
             writes.awaitMore(5);

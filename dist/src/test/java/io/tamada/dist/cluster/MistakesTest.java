@@ -112,9 +112,9 @@ class MistakesTest {
                                 "library no_such_library not found",
                                 "install it or remove it from the list"),
                         second,
-                        List.of("callbacks.on_reload", "has not ended in 1 seconds"),
+                        List.of("callbacks.on_reload", "is still running after 1"),
                         third,
-                        List.of("could not be copied", "the backup broke off")));
+                        List.of("creating the replica failed", "the backup broke off")));
         refusesToRestart(primary, "no_such_library");
 
         change(primary, "postgresql: {parameters: {shared_preload_libraries: null}}");

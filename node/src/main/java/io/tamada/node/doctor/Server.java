@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param host a host name, an IP address, or the directory of the Unix-domain socket
 record Server(String host, int port) {
 
-    private static final String TIMEOUT_SECONDS = "5";
+    /// The first login also loads the driver and TLS, which is slow on a busy host.
+    private static final String TIMEOUT_SECONDS = "15";
 
     /// Parses a published `postgres://host:port/database`; returns null if it is invalid.
     static @Nullable Server of(@Nullable String connUrl) {
