@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
@@ -7,6 +8,7 @@ import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
@@ -118,7 +120,10 @@ final class OutdatedDcs {
             unheard.addAll(sync.standbys());
             Stream.ofNullable(sync.leader()).forEach(unheard::add);
         }
-        unheard.removeIf(name -> name.equals(d.me()) || LivePeers.hasShownAllWal(d, name));
+        unheard.removeIf(name ->
+                name.equals(d.me())
+                        || LivePeers.hasShownAllWal(d, name)
+                        || hasNoData(d, view, name));
         return unheard;
     }
 
@@ -137,5 +142,15 @@ final class OutdatedDcs {
             }
         }
         return rivals;
+    }
+
+    /// A member without data has no commits, and cannot get any until there is a leader. Its key is
+    /// believed only after two ttls, when a key from a restored backup would have expired.
+    private static boolean hasNoData(DecisionContext d, ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return member != null
+                && member.role().equals(MemberRole.UNINITIALIZED.text())
+                && d.seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE
+                && ElectionRules.raceLasts(d, d.ttl().multipliedBy(2));
     }
 }

@@ -211,4 +211,16 @@ class OutdatedDcsRulesTest {
                 .holds(Rule.DCS_OUTDATED)
                 .because("[b]");
     }
+
+    @Test
+    void a_member_without_data_is_not_waited_for_once_its_key_must_be_current() {
+        Given candidate =
+                aheadOfTheDcs()
+                        .peer("c", standbyAt(400))
+                        .member(
+                                "b",
+                                m -> m.role(MemberRole.UNINITIALIZED).state(PostgresState.STOPPED));
+        candidate.turn().holds(Rule.DCS_OUTDATED).because("[b]");
+        candidate.later(Duration.ofMinutes(1)).turn().passes(Rule.WIN_RACE);
+    }
 }
