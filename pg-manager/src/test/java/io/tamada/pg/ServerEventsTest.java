@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -217,16 +218,37 @@ class ServerEventsTest extends ServerFixture {
     @Test
     void callbacksAreToldOfAStartThatOutlastsItsTask() throws IOException {
         Path log = folder.resolve("callbacks");
-        TestServer one = server("one", callbacksInto(log));
+        Path hold = folder.resolve("hold");
+        Path programs = UnpackedServer.ofThisMachine();
+        // Delays the server while the file exists, but not the queries for a version or a
+        // parameter.
+        Path postgres =
+                Scripts.write(
+                        folder,
+                        "held-postgres",
+                        """
+                        case " $* " in
+                            *" -C "* | *" --version "*) ;;
+                            *) while [ -e '%s' ]; do sleep 0.05; done ;;
+                        esac
+                        exec '%s/postgres' "$@"
+                        """
+                                .formatted(hold, programs));
+        Map<String, Object> settings = new HashMap<>(callbacksInto(log));
+        settings.put("bin_dir", programs.toString());
+        settings.put("bin_name", Map.of("postgres", postgres.toString()));
+        TestServer one = server("one", settings);
         one.bootstrap();
         one.succeed(FAST);
         TestServer.awaitTrue("on_stop", () -> lines(log).contains("on_stop primary test"));
         Files.delete(log);
+        Files.createFile(hold);
 
         assertThat(one.run(new PostgresTask.StartPrimary(Duration.ZERO)))
                 .isEqualTo(new TaskResult.StillStarting());
 
         assertThat(lines(log)).isEmpty();
+        Files.delete(hold);
         one.await("the end of the start", s -> s instanceof LocalPostgres.Primary);
         TestServer.awaitTrue("on_start", () -> lines(log).contains("on_start primary test"));
     }
