@@ -199,7 +199,7 @@ final class LeaseSession {
     }
 
     /// Returns the current connection or opens a new one.
-    private Dial connected(boolean anew, Deadline by) throws InterruptedException {
+    private Dial connected(boolean reconnect, Deadline by) throws InterruptedException {
         if (!connecting.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return new Dial.Failed("another call is still connecting");
         }
@@ -207,7 +207,7 @@ final class LeaseSession {
             if (gone) {
                 return new Dial.Expired();
             }
-            if (!anew && connection.isUsable()) {
+            if (!reconnect && connection.isUsable()) {
                 return new Dial.Connected(connection);
             }
             Dial dial = dialer.dial(id, password, timeoutMillis, by);

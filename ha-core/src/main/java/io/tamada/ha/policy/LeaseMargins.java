@@ -35,8 +35,13 @@ public final class LeaseMargins {
 
     /// Returns how long a request to another member may take.
     public static Duration peerTimeout(HaTimings timings) {
+        return callTimeout(timings, Duration.ofSeconds(2));
+    }
+
+    /// Limits the timeout of a call to a third of the ttl and to `retry_timeout`.
+    public static Duration callTimeout(HaTimings timings, Duration atMost) {
         return DecisionContext.shorter(
-                DecisionContext.shorter(Duration.ofSeconds(2), timings.ttl().dividedBy(3)),
+                DecisionContext.shorter(atMost, Duration.ofNanos(timings.ttl().toNanos() / 3)),
                 timings.retryTimeout());
     }
 }

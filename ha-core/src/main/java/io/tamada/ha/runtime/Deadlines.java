@@ -30,7 +30,7 @@ final class Deadlines {
     /// failsafe consent, so the deadline reserves their timeout or half of the remaining time,
     /// whichever is less.
     Deadline store(ClusterSettings settings) {
-        Duration most = shortest(settings, STORE);
+        Duration most = LeaseMargins.callTimeout(settings.timings(), STORE);
         Duration left = left(settings);
         if (left == null) {
             return Deadline.after(time, most);
@@ -41,18 +41,11 @@ final class Deadlines {
     }
 
     Deadline probe(ClusterSettings settings) {
-        return within(shortest(settings, PROBE), settings);
+        return within(LeaseMargins.callTimeout(settings.timings(), PROBE), settings);
     }
 
     Deadline peers(ClusterSettings settings) {
         return within(LeaseMargins.peerTimeout(settings.timings()), settings);
-    }
-
-    private static Duration shortest(ClusterSettings settings, Duration atMost) {
-        Duration third = Duration.ofNanos(settings.timings().ttl().toNanos() / 3);
-        Duration retry = settings.timings().retryTimeout();
-        Duration d = atMost.compareTo(third) < 0 ? atMost : third;
-        return d.compareTo(retry) < 0 ? d : retry;
     }
 
     private Deadline within(Duration atMost, ClusterSettings settings) {

@@ -92,11 +92,11 @@ final class Observer {
         return true;
     }
 
-    private void read(boolean anew) throws InterruptedException {
-        confirmed = anew;
+    private void read(boolean bypassCache) throws InterruptedException {
+        confirmed = bypassCache;
         Deadline by = deadlines.store(settings);
         long asked = context.time().nanos();
-        switch (anew ? context.store().read(by) : context.store().readRecent(by)) {
+        switch (bypassCache ? context.store().read(by) : context.store().readRecent(by)) {
             case ReadResult.Seen(ClusterView view) -> {
                 store = new StoreAnswer.Seen(view);
                 seen(view, asked);
