@@ -25,10 +25,10 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
-/// Starts the production engine on simulated machines, and starts it again when it has ended.
+/// Starts the production engine on simulated hosts, and restarts it when it exits.
 final class Agents implements Supervisor {
 
-    /// Decisions of every turn, which would drown the story.
+    /// Rules that apply in every HA cycle and would flood the trace.
     private static final Set<String> ROUTINE =
             Set.of(
                     "GUARD",
@@ -138,7 +138,7 @@ final class Agents implements Supervisor {
                 .build();
     }
 
-    /// Tells the story of the decisions: each when it differs from the one before.
+    /// Traces each decision that differs from the previous one.
     private Function<Observation, Step> told(Machine machine, Function<Observation, Step> policy) {
         if (!world.isTold()) {
             return policy;
@@ -163,7 +163,7 @@ final class Agents implements Supervisor {
     }
 
     private void ended(Machine machine, AgentProcess agent, int code) {
-        world.note(machine, "agent", () -> "ended with " + code);
+        world.note(machine, "agent", () -> "exited with code " + code);
         if (machine.agent() == agent) {
             machine.agent(null);
             agent.process().kill();

@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Many seeds, several at a time, until the hours are over, something breaks or somebody stops it.
+/// Runs many seeds in parallel until the hours are used up, the process is stopped or, with
+/// `--until-failure`, an invariant is violated.
 final class Campaign {
 
-    /// What a check of the whole tree simulates: always the same, so that what fails there was
-    /// caused by the last change. New seeds are looked for without end, elsewhere.
+    /// The cluster-hours of `--check`. Its seeds are fixed, so a failure was caused by the last
+    /// change. Open-ended runs explore new seeds.
     static final double CHECK_HOURS = 2000;
 
     private static final long REPORT_NANOS = 30_000_000_000L;
@@ -31,7 +32,7 @@ final class Campaign {
         this.nextSeed = seed != null ? seed : options.check() ? 1 : System.currentTimeMillis();
     }
 
-    /// True when no promise was broken.
+    /// Runs the seeds; true if no invariant was violated.
     boolean run() throws InterruptedException {
         System.out.println((options.single() ? "seed " : "seeds from ") + nextSeed);
         List<Thread> workers = new ArrayList<>();

@@ -10,16 +10,16 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What kind of cluster is simulated: drawn by the seed.
+/// The configuration of a simulated cluster, drawn from the seed.
 ///
-/// @param members names in order
-/// @param config the dynamic configuration it is born with
-/// @param tags of the members that have any
-/// @param ttlSeconds of that configuration
-/// @param guarded every machine has a lease guard
-/// @param operators people give commands while things go wrong
+/// @param members the member names, in order
+/// @param config the initial dynamic configuration
+/// @param tags the tags of the members that have any
+/// @param ttlSeconds the `ttl` of that configuration
+/// @param guarded whether every host has a lease guard
+/// @param operators whether operators issue commands during the faults
 /// @param useRewind `use_pg_rewind`
-/// @param divergedMayGo members clone again when they diverged and can't rewind
+/// @param divergedMayGo whether diverged members that cannot rewind clone again
 public record ClusterSetup(
         List<String> members,
         ConfigDocument config,
@@ -30,7 +30,7 @@ public record ClusterSetup(
         boolean useRewind,
         boolean divergedMayGo) {
 
-    /// Most clusters have the defaults; in the others more goes on, and wrong, in an hour.
+    /// Most clusters use the default timings. The others see more events and faults per hour.
     private static final int DEFAULTS_OF_TEN = 6;
 
     private static final int[] DEFAULTS = {30, 10, 10};
@@ -76,9 +76,8 @@ public record ClusterSetup(
         config.putAll(wishes.settings());
         Map<String, Tags> tags = tags(random, members);
         boolean rewind = random.nextInt(5) > 0;
-        // Where nothing is rewound another setting decides, so that it costs no chance and old
-        // seeds
-        // stay what they were.
+        // Without rewind this is derived from another setting, so that the random stream is
+        // unaffected.
         boolean divergedMayGo =
                 rewind
                         ? random.nextBoolean()
@@ -124,8 +123,8 @@ public record ClusterSetup(
         return tags;
     }
 
-    /// How many hours it lives unless told otherwise. Faults come as fast as leases end, so with a
-    /// quick one there are about as many in a shorter life.
+    /// The default run length in hours. The fault rate rises as `ttl` falls, so a shorter run with
+    /// a short `ttl` has about as many faults.
     double hours() {
         return ttlSeconds < DEFAULTS[0] ? 0.4 : 1;
     }

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// What every cluster goes through at the end of its life: faults that hit at just the wrong
-/// moment, for which chance would need years.
+/// The fixed sequence that ends every run: precisely timed faults that would take years to occur by
+/// chance.
 final class Epilogue {
 
     private static final long SECOND = 1_000_000_000L;
@@ -29,7 +29,7 @@ final class Epilogue {
     private final long ttl;
     private final boolean guarded;
 
-    /// @param pauseNanos between two writes of the clients at other times
+    /// @param pauseNanos the normal interval between client writes
     Epilogue(
             World world,
             Judgement judgement,
@@ -47,7 +47,7 @@ final class Epilogue {
         this.guarded = setup.guarded();
     }
 
-    /// One after the other; between them all is healed.
+    /// The steps, in order. All faults are healed between them.
     List<Runnable> acts() {
         return List.of(
                 this::removeAMemberForGood,
@@ -62,11 +62,12 @@ final class Epilogue {
                 this::loseTwoLeadersInARow);
     }
 
-    /// Some clusters go through the rest with one member less, who may have been the leader.
+    /// Some clusters run the remaining steps without one member, which may have been the leader.
     private void removeAMemberForGood() {
         List<Machine> all = world.machinesInService();
         if (all.size() > 2 && random().nextInt(4) == 0) {
-            // What is left of earlier faults ends first: its data may be all there is till then.
+            // Wait for earlier faults to end: until then this member may have the only copy of the
+            // data.
             pass(6 * ttl);
             if (all.stream().filter(m -> m.postgres().isStreaming()).count() == all.size() - 1) {
                 begin(new Fault.RemoveMember(all.getLast().name()), 0, 90 * SECOND);
@@ -76,8 +77,8 @@ final class Epilogue {
         }
     }
 
-    /// The leader is without standbys for so long that it goes on alone, and is lost soon after one
-    /// streams again: what was committed meanwhile is still on its way.
+    /// The leader is without standbys until it commits alone. It is lost soon after one streams
+    /// again, while the commits made meanwhile are still in transit.
     private void loseTheLeaderWhenAStandbyIsBack() {
         Machine leader = await(m -> m.postgres().isWritable());
         if (leader == null) {
@@ -97,7 +98,7 @@ final class Epilogue {
         }
     }
 
-    /// The lease counts from when it was asked for, however late the answer comes.
+    /// Tests that the lease is counted from the request, however late the response arrives.
     private void answerTheLeaderLateAndThenNever() {
         Machine leader = await(m -> m.postgres().isWritable());
         if (leader != null) {
@@ -106,8 +107,8 @@ final class Epilogue {
         }
     }
 
-    /// Everything on the leader's machine dies and is back before the lease ends; what the new
-    /// agent starts then is left alone.
+    /// The leader's agent and server die and return before the lease expires. The new agent then
+    /// freezes, leaving the server that it started unattended.
     private void freezeTheAgentWhileTheLeaderRecovers() {
         Machine leader = guarded ? await(m -> m.postgres().isWritable()) : null;
         if (leader != null) {
@@ -120,7 +121,8 @@ final class Epilogue {
         }
     }
 
-    /// Its lease ends before its server is ready: a start can't be asked to stop in order.
+    /// The lease expires before the server is ready, and a starting server cannot shut down
+    /// cleanly.
     private void cutTheLeaderOffWhileItRecovers() {
         Machine leader = await(m -> m.postgres().isWritable());
         if (leader != null) {
@@ -132,8 +134,8 @@ final class Epilogue {
         }
     }
 
-    /// Without a guard a primary outlives its lease when it hangs while its agent is away. The
-    /// agent is back first, and has to end it before it answers a client again.
+    /// Without a lease guard, a primary that hangs while its agent is down outlives its lease. The
+    /// agent returns first and must terminate it before it responds to a client again.
     private void wakeTheAgentBeforeItsServer() {
         Machine leader = guarded ? null : await(m -> m.postgres().isWritable());
         if (leader != null) {
@@ -149,8 +151,8 @@ final class Epilogue {
         }
     }
 
-    /// Whoever wins the race stands still until little is left of its lease, finds a slow network
-    /// then, and soon none.
+    /// The winner of the leader race freezes until its lease has almost expired. It then has a slow
+    /// network, and is soon partitioned.
     private void holdUpTheWinner() {
         Machine first = await(m -> m.postgres().isWritable());
         if (first == null) {
@@ -168,15 +170,15 @@ final class Epilogue {
         }
     }
 
-    /// Everybody sees a free lease beside a primary that is well.
+    /// All members see a free lease while the primary is healthy.
     private void loseTheLeaderKey() {
         begin(new Fault.LoseLeaderKey(random().nextBoolean()), 0, 0);
         pass(ttl);
     }
 
-    /// Whoever leads loses its power, and so does the next one when it has hardly begun to. When
-    /// members can't talk to each other, the third knows nothing of its timeline, and may use the
-    /// number again.
+    /// The leader loses power, and so does its successor right after the promotion. If the members
+    /// are partitioned from each other, the third does not know that timeline and may reuse its
+    /// number.
     private void loseTwoLeadersInARow() {
         if (random().nextBoolean()) {
             members.forEach(m -> begin(new Fault.CutFromPeers(m), 0, 10 * ttl));
@@ -185,7 +187,7 @@ final class Epilogue {
         if (first == null) {
             return;
         }
-        // There is always something to lose.
+        // Write often, so that there are always commits to lose.
         clients.pauseBetweenWrites(SECOND / 500);
         begin(new Fault.PowerOff(first.name()), 0, 8 * ttl);
         Machine second = await(m -> m != first && m.postgres().isWritable());
@@ -199,7 +201,7 @@ final class Epilogue {
         pass(4 * ttl);
     }
 
-    /// One for each cluster, so that its life does not get much longer.
+    /// Injects only one error per cluster, to keep the run short.
     private void oneOperatorError() {
         Machine leader = await(m -> m.postgres().isWritable());
         Machine standby = await(m -> m.postgres().isStreaming());
@@ -216,7 +218,7 @@ final class Epilogue {
         pass(3 * ttl + SECOND);
     }
 
-    /// The backup is from before a switchover, and the old leader has fallen behind since.
+    /// The backup predates a switchover, and the old leader has fallen behind since.
     private void restoreTheStore(Machine old, Machine standby) {
         begin(new Fault.BackUpStore(), 0, 0);
         begin(new Fault.StopStreaming(old.name()), 0, 6 * ttl);
@@ -232,7 +234,8 @@ final class Epilogue {
         begin(new Fault.Switchover(standby.name()), 0, 0);
     }
 
-    /// The standbys are away while commits do not wait for them, and then the primary is lost.
+    /// The standbys stop streaming while commits do not wait for them, and then the primary is
+    /// lost.
     private void overrideTheNames(Machine leader) {
         members.forEach(m -> begin(new Fault.StopStreaming(m), 0, 4 * ttl));
         begin(new Fault.OverrideSyncNames(leader.name()), 2 * SECOND, 0);
@@ -240,7 +243,7 @@ final class Epilogue {
         begin(new Fault.PowerOff(leader.name()), 0, 3 * ttl);
     }
 
-    /// The old primary loses its power again at some step of its rewind or clone.
+    /// The old primary loses power during its rewind or clone.
     private void interruptTheRepair(Machine old) {
         begin(new Fault.Isolate(old.name(), false), 0, 3 * ttl);
         pass(3 * ttl);
@@ -269,7 +272,8 @@ final class Epilogue {
         }
     }
 
-    /// The first of which it is true, to the event; null when there is none for some ttls.
+    /// Runs until a host meets the condition, checked after every event, and returns it; null after
+    /// four times `ttl` or a violation.
     private @Nullable Machine await(Predicate<Machine> condition) {
         long end = world.scheduler().nowNanos() + 4 * ttl;
         while (world.scheduler().nowNanos() < end && judgement.violations().isEmpty()) {

@@ -19,13 +19,13 @@ import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
 import java.util.List;
 
-/// All invariants that watch a simulated cluster.
+/// Registers all invariants of a simulated cluster.
 final class Invariants {
 
     private Invariants() {}
 
     static void watch(World world, Judgement judgement, FaultInjector faults, ClusterSetup setup) {
-        // Those that judge a loss come before NoConfirmedCommitLost, which writes it off.
+        // Invariants that check a loss precede NoConfirmedCommitLost, which forgets lost commits.
         List.<WorldObserver>of(
                         new OneWritablePrimary(judgement),
                         new LeaseHonoured(judgement),

@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Observations with one thing in them altered.
+/// Falsifies one aspect of an observation, for the mutants.
 final class Lies {
 
     static final Versioned<SyncState> NO_SYNC =
@@ -58,7 +58,7 @@ final class Lies {
                 });
     }
 
-    /// The list of failsafe members as if all of them had to consent.
+    /// Rewrites the failsafe list as if all members had to consent.
     static Observation withoutVotes(Observation o) {
         return view(
                 o,
@@ -111,7 +111,7 @@ final class Lies {
                         new Evidence(e.peers(), e.consents(), e.compared(), found, e.outcomes()));
     }
 
-    /// How a walsender looks at a position, in quorum mode or not.
+    /// Falsifies a walsender's state, given the primary's position and whether quorum mode is on.
     interface SenderLie {
         WalSender of(WalSender sender, Lsn position, boolean quorum);
     }
@@ -145,7 +145,7 @@ final class Lies {
                         p.checkpointed()));
     }
 
-    /// A primary that says of itself that it waits for these.
+    /// A copy of the primary that reports this `synchronous_standby_names`.
     static LocalPostgres.Primary named(LocalPostgres.Primary p, String synchronousStandbyNames) {
         return new LocalPostgres.Primary(
                 p.server(),
@@ -194,7 +194,7 @@ final class Lies {
         return names;
     }
 
-    /// Whether the names hold somebody whom /sync doesn't list yet.
+    /// Whether the value names a standby that `/sync` does not list yet.
     static boolean wouldGrow(Observation o, String value) {
         ClusterView view = viewOf(o);
         return view != null

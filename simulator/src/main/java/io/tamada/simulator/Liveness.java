@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the cluster is well again: a leader that takes writes, everybody else streaming, and
-/// commits confirmed where that is asked for. Design invariant 5.
+/// Invariant 5: checks that the cluster has recovered. A leader accepts writes, all other members
+/// stream, and commits are synchronous if configured.
 final class Liveness {
 
     private static final long SECOND = 1_000_000_000L;
@@ -27,8 +27,8 @@ final class Liveness {
     private final ClusterSetup setup;
     private long since;
 
-    /// When each was last made anew. One that streams from another may need it again, if that one
-    /// was made anew after it.
+    /// When each host was last reinitialized. A cascading standby may need it again if its upstream
+    /// was reinitialized later.
     private final Map<Machine, Long> helped = new HashMap<>();
 
     Liveness(
@@ -44,7 +44,7 @@ final class Liveness {
         this.setup = setup;
     }
 
-    /// From now on nothing is wrong any more.
+    /// Marks the time at which all faults have ended.
     void begin() {
         since = world.scheduler().nowNanos();
         helped.clear();
@@ -64,7 +64,7 @@ final class Liveness {
                 && isSynchronousAgain();
     }
 
-    /// Whether somebody confirms commits where the configuration asks for it and somebody can.
+    /// Whether there is a synchronous standby, if one is configured and available.
     boolean isSynchronousAgain() {
         ClusterView view = judgement.view();
         return !Judgement.settings(view).replication().isSynchronous()
@@ -75,8 +75,8 @@ final class Liveness {
                                         && setup.tagsOf(m.name()).equals(Tags.NONE));
     }
 
-    /// Where neither rewind nor the options let a member help itself, or its log is gone again soon
-    /// after it was cloned, people clone it.
+    /// Reinitializes members as an operator would: if neither a rewind nor the settings let them
+    /// recover, or the WAL they need is removed again soon after a clone.
     private void help() {
         long now = world.scheduler().nowNanos();
         long sinceNanos = now - since;
@@ -117,7 +117,7 @@ final class Liveness {
                 || theirs.branch().contains(theirs.position(), mine.branch(), mine.position())) {
             return false;
         }
-        // pg_rewind goes by numbers: it takes another branch of the same number for its own.
+        // pg_rewind compares timeline numbers, so it confuses two branches with the same number.
         return !setup.useRewind()
                 || theirs.branch().lineage().stream()
                         .anyMatch(b ->
@@ -130,7 +130,7 @@ final class Liveness {
         return machine != null && machine.postgres().isWritable() ? machine : null;
     }
 
-    /// The name of the promise that is not kept when the cluster isn't well.
+    /// The name of the violated invariant, for a cluster that has not recovered.
     String broken() {
         if (!hasLeader()) {
             return "LeaderReturns";
@@ -151,7 +151,7 @@ final class Liveness {
                     .append(m.name())
                     .append(": ")
                     .append(m.agent() == null ? "no agent, " : "");
-            text.append(p.phase()).append(p.isStreaming() ? ", streams" : "");
+            text.append(p.phase()).append(p.isStreaming() ? ", streaming" : "");
             if (p.disk() == null) {
                 text.append(", no data");
             } else {

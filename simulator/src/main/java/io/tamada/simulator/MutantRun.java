@@ -10,17 +10,17 @@ import java.util.Queue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs every mutant until an invariant catches it, and names those that get away.
+/// Runs each mutant until an invariant catches it, and reports the survivors.
 final class MutantRun {
 
     private MutantRun() {}
 
-    /// @param seeds how many were run until it was caught, or in all
+    /// @param seeds the number of seeds run until the mutant was caught, or in total if it survived
     record Result(Variant mutant, @Nullable Verdict caught, long seeds, double hours) {}
 
-    /// True when at least 95 % are caught.
+    /// Runs all mutants; true if at least 95 % are caught.
     static boolean all(SimulatorOptions options) throws InterruptedException {
-        // Those that take longest begin first.
+        // Start the slowest first.
         Queue<Variant> waiting =
                 Mutants.all().stream()
                         .sorted(Comparator.comparing(m -> Mutants.whyElusive(m).isEmpty()))
@@ -59,8 +59,8 @@ final class MutantRun {
         }
     }
 
-    /// Runs seeds under one mutant until it is caught or the hours are over: without a wish as many
-    /// as the ordinary check spends on production.
+    /// Runs seeds with one mutant until it is caught or the hours are used up. The default budget
+    /// is that of `--check`.
     static Result hunt(Variant mutant, SimulatorOptions options) {
         double budget = options.hours() > 0 ? options.hours() : Campaign.CHECK_HOURS;
         Long first = options.seed();
@@ -85,7 +85,7 @@ final class MutantRun {
         return new Result(mutant, null, seeds, hours);
     }
 
-    /// A seed that production fails as well says nothing about a mutant.
+    /// A seed on which the production engine also fails proves nothing about a mutant.
     private static boolean isSoundOtherwise(long seed, SimulatorOptions options) {
         return !new Simulation(
                         seed,

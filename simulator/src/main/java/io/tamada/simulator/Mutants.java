@@ -36,12 +36,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The broken engines that the invariants must catch: the oracle's own test.
+/// Deliberately faulty engines that the invariants must catch. They test the invariants themselves.
 final class Mutants {
 
     private static final List<Variant> ALL = all0();
 
-    /// Mutants that usually get away within the ordinary budget, and why.
+    /// Mutants that usually survive the default budget, with the reason.
     private static final Map<String, String> ELUSIVE =
             Map.of(
                     "refusal-unheard",
@@ -49,7 +49,7 @@ final class Mutants {
 
     private Mutants() {}
 
-    /// Why a mutant is known to get away; empty for those that must be caught.
+    /// Why a mutant is known to survive; empty if it must be caught.
     static String whyElusive(Variant mutant) {
         return ELUSIVE.getOrDefault(mutant.name(), "");
     }
@@ -82,7 +82,7 @@ final class Mutants {
         return List.copyOf(all);
     }
 
-    // ---- who may lead
+    // ---- leader election
 
     private static List<Variant> whoMayLead() {
         return List.of(
@@ -211,7 +211,7 @@ final class Mutants {
         return new SyncState(state.leader(), state.standbys(), Math.max(0, quorum));
     }
 
-    // ---- what is confirmed
+    // ---- synchronous replication
 
     private static List<Variant> whatIsConfirmed() {
         return List.of(
@@ -285,7 +285,7 @@ final class Mutants {
                 position);
     }
 
-    // ---- when to stop
+    // ---- fencing and failover
 
     private static List<Variant> whenToStop() {
         return List.of(
@@ -339,7 +339,7 @@ final class Mutants {
                                         && o.postgres() instanceof LocalPostgres.Standby));
     }
 
-    // ---- what to do with data
+    // ---- data handling
 
     private static List<Variant> whatToDoWithData() {
         return List.of(
@@ -390,7 +390,7 @@ final class Mutants {
                                         : d));
     }
 
-    // ---- what is decided, and others in its place
+    // ---- inspecting and replacing decisions
 
     private static @Nullable CoordinationStep asked(Decision d) {
         return d instanceof Coordinate c ? c.step() : null;
@@ -416,8 +416,8 @@ final class Mutants {
         return new Begin(d.rule(), task, d instanceof Begin b ? b.request() : null);
     }
 
-    /// Another value under the same condition; not again, since the planner would ask for the right
-    /// one at once.
+    /// Writes another value under the same precondition, but only once, since the planner would
+    /// request the correct value again at once.
     private static Decision writeSync(Observation o, Decision d, SyncState value) {
         ClusterView view = Lies.viewOf(o);
         if (!(asked(d) instanceof CoordinationStep.Write w)

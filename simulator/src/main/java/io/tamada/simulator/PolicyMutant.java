@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The production policy, lied to about what is seen, or with some of its decisions replaced.
+/// The production policy with falsified observations or with some decisions replaced.
 record PolicyMutant(
         String name,
         String sentence,
@@ -27,7 +27,7 @@ record PolicyMutant(
         return new PolicyMutant(name, sentence, UnaryOperator.identity(), replacement);
     }
 
-    /// Does nothing for a while where production would act.
+    /// A mutant that waits briefly where the production policy would act.
     static Variant holding(
             String name, String sentence, BiPredicate<Observation, Decision> instead) {
         return deciding(name, sentence, (o, d) -> instead.test(o, d) ? rest(d) : d);

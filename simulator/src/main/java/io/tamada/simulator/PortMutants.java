@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Engines that are lied to by what they are connected to, which is how mistakes of the lease
-/// arithmetic, of the store adapter or of the clock look.
+/// Mutants with a misbehaving port. They model bugs in the lease arithmetic, the DCS adapter or the
+/// clock.
 final class PortMutants {
 
     private PortMutants() {}
@@ -78,9 +78,7 @@ final class PortMutants {
                         return new WallTime(time);
                     }
                 },
-                new PortMutant(
-                        "guard-unfed",
-                        "the lease guard is armed once and its deadline is a day away") {
+                new PortMutant("guard-unfed", "the lease guard's deadline is set a day too late") {
                     @Override
                     public Watchdog guard(Watchdog guard) {
                         return new TalkedTo(guard, edge -> edge + Duration.ofDays(1).toNanos());
@@ -126,7 +124,7 @@ final class PortMutants {
                 : result;
     }
 
-    /// What a lease call seems to have brought.
+    /// Falsifies the result of a lease call.
     interface LeaseLie {
         LeaseResult of(
                 @org.jspecify.annotations.Nullable LeaseRenewal renewal,
@@ -163,7 +161,7 @@ final class PortMutants {
         };
     }
 
-    /// The elapsed clock jumps with the wall clock.
+    /// A time source whose monotonic clock jumps with the wall clock.
     private record WallTime(TimeSource time) implements TimeSource {
         @Override
         public long nanos() {

@@ -16,20 +16,21 @@ import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// One cluster's life under one seed: born, troubled and healed again and again, judged at every
-/// event.
+/// One cluster under one seed: a bootstrap, then repeated episodes of faults and recovery. The
+/// invariants are checked at every event.
 public final class Simulation {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long HOUR = 3600 * SECOND;
 
-    /// Between two writes of the clients, on average.
+    /// The mean interval between client writes.
     private static final long PAUSE = SECOND / 2;
 
-    /// How much a cluster gets to itself after everything was healed, besides a few ttls.
+    /// The time allowed for recovery after all faults are healed, plus a multiple of `ttl`.
     private static final long RECOVERY_SECONDS = 180;
 
-    /// Held for ever, so that it stays silent: the story tells what the engines say.
+    /// A strong reference, so that the logger stays disabled. The trace shows the engines'
+    /// decisions.
     private static final Logger ENGINE_LOG = silenced();
 
     private final long seed;
@@ -45,13 +46,13 @@ public final class Simulation {
     private final Liveness liveness;
     private final Epilogue epilogue;
 
-    /// @param members how many; 0 leaves it to the seed
+    /// @param members the number of members; 0 lets the seed choose
     public Simulation(long seed, int members, double hours, Variant variant, Story story) {
         this(seed, Wishes.members(members), hours, variant, story);
     }
 
-    /// @param hours how long, unless a promise is broken before; 0 leaves it to the seed
-    /// @param variant how the engines think: the production policy or one of its mutants
+    /// @param hours the run length, unless an invariant is violated first; 0 lets the seed choose
+    /// @param variant the production engine or a mutant
     public Simulation(long seed, Wishes wishes, double hours, Variant variant, Story story) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 1);
@@ -76,7 +77,7 @@ public final class Simulation {
         return log;
     }
 
-    /// Runs it.
+    /// Runs the simulation until it ends or an invariant is violated.
     public Verdict run() {
         if (ENGINE_LOG.isLoggable(Level.SEVERE)) {
             world.note("seed " + seed, "setup", () -> "engine logging is enabled");
@@ -140,8 +141,8 @@ public final class Simulation {
         }
     }
 
-    /// How many are there from the start: one cluster in three grows later. Where commits always
-    /// wait for a standby it takes two.
+    /// The number of initial members. One cluster in three grows later. Strict synchronous mode
+    /// needs at least two.
     private int founders() {
         int all = setup.members().size();
         int least = Boolean.TRUE.equals(setup.config().at("synchronous_mode_strict")) ? 2 : 1;
@@ -154,7 +155,7 @@ public final class Simulation {
         return world.machinesInService().stream().map(Machine::name).toList();
     }
 
-    /// Faults; and in the midst of them members join who are still to come.
+    /// Runs one episode of faults, during which the remaining members may join.
     private void episode() {
         SplittableRandom random = scheduler.random();
         int seconds = 20 + random.nextInt(10 * setup.ttlSeconds());
@@ -201,7 +202,7 @@ public final class Simulation {
         return world;
     }
 
-    /// The machines, for a look from outside.
+    /// The hosts, for inspection.
     Iterable<Machine> machines() {
         return world.machines();
     }

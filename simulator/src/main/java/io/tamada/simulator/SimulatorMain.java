@@ -3,8 +3,7 @@ package io.tamada.simulator;
 import io.tamada.simulator.world.Story;
 import java.util.List;
 
-/// The command `dev/simulate`: runs seeds until something breaks, the hours are over, or somebody
-/// stops it.
+/// The `dev/simulate` command: runs one seed, many seeds or the mutants.
 public final class SimulatorMain {
 
     private SimulatorMain() {}

@@ -7,19 +7,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What was asked of `dev/simulate`.
+/// The command-line options of `dev/simulate`.
 ///
-/// @param seed the only seed to run, or the first; null for one from the clock
-/// @param single only this seed
-/// @param hours simulated cluster-hours in all; 0 for no end
-/// @param hoursEach of one seed; 0 leaves it to the seed
-/// @param wishes what is fixed about each cluster
-/// @param untilFailure stop at the first failure
-/// @param jobs how many simulations at the same time
-/// @param trace tell the story of the seed
-/// @param mutants run the mutants instead
-/// @param check what the check of the whole tree runs: [Campaign#CHECK_HOURS] with seeds that are
-///   always the same
+/// @param seed the only or first seed; null to derive it from the clock
+/// @param single whether to run only this seed
+/// @param hours total simulated cluster-hours; 0 for no limit
+/// @param hoursEach simulated hours per seed; 0 lets the seed choose
+/// @param wishes the fixed properties of each cluster
+/// @param untilFailure whether to stop at the first failure
+/// @param jobs the number of parallel simulations
+/// @param trace whether to print every event
+/// @param mutants whether to run the mutants instead
+/// @param check whether to run fixed seeds, by default for [Campaign#CHECK_HOURS]
 /// @param variant the policy to run
 record SimulatorOptions(
         @Nullable Long seed,

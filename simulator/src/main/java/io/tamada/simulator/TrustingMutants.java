@@ -72,7 +72,7 @@ final class TrustingMutants {
                                         DataFacts.Interrupted.NOTHING)));
     }
 
-    /// Does something else where production decides by this rule.
+    /// A mutant that replaces the decisions of one rule.
     static Variant replacing(
             String name,
             String sentence,
@@ -97,7 +97,7 @@ final class TrustingMutants {
             return "a standby is promoted under a leader key that has its name";
         }
 
-        /// The memory stays as it was, so that it does not step down afterwards.
+        /// Keeps the previous memory, so that the member does not step down afterwards.
         @Override
         public Function<Observation, Step> policy() {
             HaPolicy production = new HaPolicy();
@@ -116,7 +116,7 @@ final class TrustingMutants {
         }
     }
 
-    /// An engine that is not told everything about its data directory.
+    /// An engine that receives incomplete facts about its data directory.
     private record Forgetful(String name, String sentence, UnaryOperator<DataFacts> lie)
             implements Variant {
         @Override

@@ -10,17 +10,16 @@ import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import java.util.function.Function;
 
-/// How the engines think and what they believe: production, or a mutant of it.
+/// The engine to simulate: the production engine or a mutant of it.
 ///
-/// A mutant lies to the production policy about what is seen, or alters what it decides, or lies to
-/// the engine through a port. So the code under test stays as it is, and a mutant keeps meaning
-/// what its name says.
+/// A mutant falsifies the production policy's observations, alters its decisions, or wraps a port.
+/// The code under test thus stays unchanged, and a mutant keeps the meaning of its name.
 public interface Variant {
 
     /// Its name, as given to `--mutant`.
     String name();
 
-    /// What is wrong with it.
+    /// A description of its defect.
     String sentence();
 
     /// The policy of one engine; may keep state.
@@ -59,7 +58,7 @@ public interface Variant {
 
                 @Override
                 public String sentence() {
-                    return "nothing is wrong";
+                    return "no defect";
                 }
             };
 }

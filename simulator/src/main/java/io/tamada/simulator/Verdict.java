@@ -4,9 +4,9 @@ import io.tamada.simulator.invariant.Violation;
 import java.util.List;
 import java.util.Locale;
 
-/// How one simulation ended.
+/// The result of one simulation.
 ///
-/// @param fingerprint equal for equal runs
+/// @param fingerprint a digest that is equal for equal runs
 public record Verdict(
         long seed,
         ClusterSetup setup,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Engines that stop a healthy server, or wait for ever.
+/// Engines that stop a healthy server or wait forever.
 final class WaitingMutants {
 
     private WaitingMutants() {}
@@ -27,7 +27,7 @@ final class WaitingMutants {
                                         false)),
                 new Misinformed(
                         "hung-postmaster-unseen",
-                        "a server is healthy while the old session works",
+                        "a server is treated as healthy while the existing session works",
                         health -> new ServerHealth(null, health.progress(), null, false)),
                 new Misinformed(
                         "missing-stream-unreported",
@@ -49,7 +49,7 @@ final class WaitingMutants {
                         Cause.NOT_ACCEPTING, failure.detail(), failure.elapsed());
     }
 
-    /// An engine that is told something else about its server's health.
+    /// An engine that receives a falsified health report of its server.
     record Misinformed(String name, String sentence, UnaryOperator<ServerHealth> lie)
             implements Variant {
         @Override

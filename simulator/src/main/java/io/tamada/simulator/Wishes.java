@@ -3,22 +3,22 @@ package io.tamada.simulator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What is fixed about a cluster beforehand; the seed draws the rest.
+/// The properties of a cluster that are fixed in advance. The seed chooses the rest.
 ///
-/// @param members how many; 0 leaves it to the seed
-/// @param settings of the dynamic configuration it is born with
+/// @param members the number of members; 0 lets the seed choose
+/// @param settings entries of the initial dynamic configuration
 public record Wishes(int members, Map<String, Object> settings) {
 
     public Wishes {
         settings = new TreeMap<>(settings);
     }
 
-    /// A number of members, and nothing else.
+    /// Fixes only the number of members.
     public static Wishes members(int count) {
         return new Wishes(count, Map.of());
     }
 
-    /// As options of the command line that ask for the same.
+    /// The equivalent command-line options.
     String asOptions() {
         StringBuilder text = new StringBuilder(members > 0 ? " --members " + members : "");
         settings.forEach((name, value) -> text.append(" --set " + name + "=" + value));

@@ -1,4 +1,4 @@
-/// The production engine under simulated time, store, network and PostgreSQL.
+/// Runs the production engine with simulated time, DCS, network and PostgreSQL.
 @NullMarked
 package io.tamada.simulator;
 

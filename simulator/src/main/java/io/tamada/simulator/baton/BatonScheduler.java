@@ -8,19 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs simulated threads one at a time and keeps the virtual time.
 ///
-/// The threads are virtual threads whose continuations are all carried by the one platform thread
-/// that calls [#step], so that exactly one runs at a time, a lock of the standard library held
-/// across a wait blocks only its contenders, and a step costs less than a microsecond. Whenever the
-/// running thread waits, the next is drawn by the seed among those that can run; when none can,
-/// time goes on to the next timer. Equal seeds give equal runs.
+/// They are virtual threads whose only carrier is the platform thread that calls [#step]. So
+/// exactly one runs at a time, a JDK lock held across a wait blocks only its contenders, and a step
+/// costs less than a microsecond. When the running thread waits, the seed selects the next runnable
+/// one. If there is none, time advances to the next timer. Equal seeds give equal runs.
 ///
-/// Not thread-safe: everything of one world happens on the thread that drives it.
+/// Not thread-safe: one thread drives the whole simulation.
 public final class BatonScheduler {
 
-    /// What came of a step.
+    /// The result of a step.
     public enum Progress {
         RAN,
-        /// Nothing can run and no timer is set: whoever waits, waits for ever.
+        /// No thread is runnable and no timer is set, so waiting threads never resume.
         STUCK
     }
 
@@ -38,12 +37,12 @@ public final class BatonScheduler {
         random = new SplittableRandom(seed);
     }
 
-    /// Virtual time since the beginning. Every machine's clocks derive from it.
+    /// Virtual time since the start. All host clocks derive from it.
     public long nowNanos() {
         return nowNanos;
     }
 
-    /// How many times something ran.
+    /// The number of steps so far.
     public long steps() {
         return steps;
     }
@@ -53,20 +52,20 @@ public final class BatonScheduler {
         return fingerprint;
     }
 
-    /// Draws for everything that the world decides, so that one seed decides all.
+    /// The source of all random choices in the world, so that one seed determines the run.
     public SplittableRandom random() {
         return random;
     }
 
-    /// Does something at a given time, outside all threads. A time that has passed means as soon as
-    /// possible.
+    /// Runs an action at the given time, outside all simulated threads. A time in the past means as
+    /// soon as possible.
     public Timer at(long nanos, Runnable action) {
         Timer timer = new Timer(Math.max(nanos, nowNanos), sequence++, action);
         timers.add(timer);
         return timer;
     }
 
-    /// Does something after a delay.
+    /// Runs an action after a delay.
     public Timer in(long delayNanos, Runnable action) {
         return at(nowNanos + delayNanos, action);
     }
@@ -119,12 +118,12 @@ public final class BatonScheduler {
         Throwable problem = failure;
         if (problem != null) {
             failure = null;
-            throw new IllegalStateException("a simulated thread ended with " + problem, problem);
+            throw new IllegalStateException("a simulated thread failed with " + problem, problem);
         }
         return Progress.RAN;
     }
 
-    /// Runs until the virtual time has been reached; false when stuck before.
+    /// Runs until the given virtual time; false if the simulation gets stuck first.
     public boolean runUntil(long nanos) {
         Timer end = at(nanos, () -> {});
         while (!end.hasFired()) {
@@ -135,7 +134,7 @@ public final class BatonScheduler {
         return true;
     }
 
-    /// The threads that wait for something that no timer can bring: what to print when stuck.
+    /// The names of all live threads, to diagnose a stuck simulation.
     public List<String> waiting() {
         List<String> names = new ArrayList<>();
         for (SimProcess process : processes) {

@@ -4,11 +4,10 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.Executor;
 
-/// Makes virtual threads whose continuations go to an executor of our own.
+/// Creates virtual threads whose continuations run on a given executor.
 ///
-/// The JDK has this ability but no public door to it, hence `--add-opens
-/// java.base/java.lang=ALL-UNNAMED`, which the launcher and the tests give. Only the simulator
-/// needs it.
+/// The JDK has no public API for this, hence `--add-opens java.base/java.lang=ALL-UNNAMED`, which
+/// the launcher and the tests pass. Only the simulator needs it.
 final class CarriedThreads {
 
     private static final Constructor<?> BUILDER = builder();

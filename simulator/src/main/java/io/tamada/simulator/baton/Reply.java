@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A value that simulated threads wait for, given once, from a thread or from the world outside.
+/// A value that simulated threads wait for. It is set once, by a thread or a timer.
 public final class Reply<T> {
 
     private final BatonScheduler scheduler;
@@ -16,7 +16,7 @@ public final class Reply<T> {
         this.scheduler = scheduler;
     }
 
-    /// Gives the value and wakes who waits. Only the first value counts.
+    /// Sets the value and wakes the waiting threads. Later values are ignored.
     public void complete(T given) {
         if (value == null) {
             value = given;
@@ -30,8 +30,8 @@ public final class Reply<T> {
 
     /// Waits in the calling simulated thread.
     ///
-    /// @param untilNanos virtual time at which to give up
-    /// @return null when time was up
+    /// @param untilNanos the deadline, in virtual time
+    /// @return the value, or null on timeout
     public @Nullable T await(long untilNanos) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -56,7 +56,7 @@ public final class Reply<T> {
         }
     }
 
-    /// Lets virtual time pass for the calling simulated thread.
+    /// Suspends the calling simulated thread for a period of virtual time.
     public static void pause(BatonScheduler scheduler, long nanos) throws InterruptedException {
         new Reply<Boolean>(scheduler).await(scheduler.nowNanos() + nanos);
     }

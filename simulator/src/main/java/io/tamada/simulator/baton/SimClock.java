@@ -3,8 +3,7 @@ package io.tamada.simulator.baton;
 import io.tamada.ha.time.TimeSource;
 import java.time.Instant;
 
-/// A simulated machine's clocks: the elapsed one runs at a rate of its own, the wall clock may
-/// jump.
+/// A simulated host's clocks. The monotonic clock runs at its own rate; the wall clock can jump.
 public final class SimClock implements TimeSource {
 
     private static final Instant EPOCH = Instant.parse("2030-01-01T00:00:00Z");
@@ -15,14 +14,14 @@ public final class SimClock implements TimeSource {
     private long localAtChange;
     private long wallOffsetNanos;
 
-    /// @param startNanos the elapsed clock's first reading: machines were not started together
+    /// @param startNanos the monotonic clock's first reading, since hosts boot at different times
     public SimClock(BatonScheduler scheduler, long startNanos) {
         this.scheduler = scheduler;
         this.worldAtChange = scheduler.nowNanos();
         this.localAtChange = startNanos;
     }
 
-    /// Changes how many local seconds a true second takes.
+    /// Sets the rate, in local seconds per second of virtual time.
     public void runAt(double newRate) {
         long local = nanos();
         worldAtChange = scheduler.nowNanos();
@@ -30,7 +29,7 @@ public final class SimClock implements TimeSource {
         rate = newRate;
     }
 
-    /// Makes the wall clock jump; the elapsed clock doesn't notice.
+    /// Steps the wall clock. The monotonic clock is unaffected.
     public void jumpWall(long nanos) {
         wallOffsetNanos += nanos;
     }

@@ -4,7 +4,7 @@ import io.tamada.ha.port.Mailbox;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// A mailbox whose time is a simulated machine's clock.
+/// A mailbox that uses a simulated host's clock.
 public final class SimMailbox implements Mailbox {
 
     private final BatonScheduler scheduler;

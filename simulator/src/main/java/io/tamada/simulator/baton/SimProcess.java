@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated operating system process: its threads freeze, thaw and die together.
 ///
-/// Killed threads are never run again: no `finally` runs, no lock is released, as with a real `kill
-/// -9`.
+/// Killed threads never run again. As after `kill -9`, no `finally` runs and no lock is released.
 public final class SimProcess implements Threads {
 
     private final BatonScheduler scheduler;
@@ -42,28 +41,26 @@ public final class SimProcess implements Threads {
         return dead;
     }
 
-    /// From now on its threads don't run, while time goes on.
+    /// Suspends its threads while time advances.
     public void freeze() {
         frozen = true;
     }
 
-    /// Its threads go on where they stood; what they waited for may have come or timed out
-    /// meanwhile.
+    /// Resumes its threads. Their waits may have completed or timed out meanwhile.
     public void thaw() {
         frozen = false;
         held.forEach(scheduler::ready);
         held.clear();
     }
 
-    /// Ends it at once and for ever.
+    /// Kills the process at once.
     public void kill() {
         dead = true;
         held.clear();
         threads.clear();
     }
 
-    /// Starts a thread. An exception that it doesn't catch is reported by the step that it happened
-    /// in.
+    /// Starts a thread. An uncaught exception is reported by the step in which it occurs.
     @Override
     public SimThread start(String threadName, Runnable body) {
         SimThread thread = new SimThread(name + "/" + threadName, ++started, body);
@@ -102,7 +99,7 @@ public final class SimProcess implements Threads {
             }
         }
 
-        /// Called by the virtual thread when it can go on.
+        /// Called when the virtual thread becomes runnable.
         @Override
         public void execute(Runnable continuation) {
             Runnable traced =

@@ -2,7 +2,7 @@ package io.tamada.simulator.baton;
 
 import org.jspecify.annotations.Nullable;
 
-/// Something to be done at a moment of virtual time.
+/// An action scheduled at a point in virtual time.
 public final class Timer implements Comparable<Timer> {
 
     private final long atNanos;
@@ -37,7 +37,7 @@ public final class Timer implements Comparable<Timer> {
         return !fired && action == null;
     }
 
-    /// Makes it do nothing; does no harm when it has fired.
+    /// Cancels the action. Has no effect if the timer has fired.
     public void cancel() {
         action = null;
     }

@@ -1,4 +1,4 @@
-/// Real threads that run one at a time under virtual time, chosen by a seed.
+/// Real threads that run one at a time under virtual time, in an order chosen by a seed.
 @NullMarked
 package io.tamada.simulator.baton;
 

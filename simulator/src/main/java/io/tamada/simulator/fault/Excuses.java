@@ -4,13 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which machines can't be expected to act in time, for what is wrong with them or was a moment
-/// ago.
+/// Tracks which hosts cannot be expected to act in time because of a current or recent fault.
 final class Excuses {
 
     private static final String ALL = "";
 
-    /// Scheduled requests and expiring leases have had their effect by then.
+    /// Long enough for scheduled requests to take effect and leases to expire.
     private static final long SETTLE_NANOS = 120_000_000_000L;
 
     private final Map<String, Long> untilNanos = new HashMap<>();
@@ -21,7 +20,7 @@ final class Excuses {
         return nowNanos >= quietFromNanos;
     }
 
-    /// @param endNanos when the fault ends and what it leaves behind is over
+    /// @param endNanos when the fault and its aftereffects end
     void note(Fault fault, long endNanos) {
         if (!(fault instanceof Fault.RefuseLogin) && !(fault instanceof Fault.ExhaustConnections)) {
             quietFromNanos = Math.max(quietFromNanos, endNanos + SETTLE_NANOS);
@@ -37,7 +36,7 @@ final class Excuses {
                 || nowNanos < untilNanos.getOrDefault(ALL, 0L);
     }
 
-    /// Whom it makes late; null for nobody.
+    /// The host that the fault delays, `ALL` for every host, or null for none.
     private static @Nullable String late(Fault fault) {
         return switch (fault) {
             case Fault.KillAgent(String machine) -> machine;

@@ -2,50 +2,50 @@ package io.tamada.simulator.fault;
 
 import java.time.Duration;
 
-/// One thing that goes wrong for a while, or one thing that an operator does.
+/// A temporary failure or an operator action.
 ///
-/// Machines are named. What a fault does is written in [FaultInjector]; how long it lasts, in
-/// [FaultPlan].
+/// Hosts are identified by name. [FaultInjector] defines a fault's effect and [FaultPlan] its
+/// duration.
 public sealed interface Fault {
 
-    /// Messages that don't pass.
+    /// The direction in which messages are blocked.
     enum Direction {
         IN,
         OUT,
         BOTH
     }
 
-    /// The agent is killed; a supervisor starts it again when the fault ends.
+    /// The agent is killed. A supervisor restarts it when the fault ends.
     record KillAgent(String machine) implements Fault {}
 
-    /// The agent is asked to end in an orderly way, and started again when the fault ends.
+    /// The agent is shut down cleanly, and restarted when the fault ends.
     record StopAgent(String machine) implements Fault {}
 
     /// The postmaster is killed.
     record CrashPostgres(String machine) implements Fault {}
 
-    /// The machine loses its power; its disk stays.
+    /// The host loses power. Its disk is preserved.
     record PowerOff(String machine) implements Fault {}
 
-    /// The agent stands still while PostgreSQL and the guard go on.
+    /// The agent is frozen while PostgreSQL and the lease guard keep running.
     record FreezeAgent(String machine) implements Fault {}
 
-    /// The whole machine stands still.
+    /// The whole host is frozen.
     record FreezeMachine(String machine) implements Fault {}
 
-    /// PostgreSQL lives and answers nothing.
+    /// PostgreSQL is running but unresponsive.
     record HangPostgres(String machine) implements Fault {}
 
-    /// PostgreSQL serves its clients, but the agent has lost its session and its login is refused.
+    /// PostgreSQL serves its clients, but the agent has lost its session and its login is rejected.
     record RefuseLogin(String machine) implements Fault {}
 
-    /// The same, because clients have taken every connection.
+    /// The agent has lost its session, and clients occupy all connection slots.
     record ExhaustConnections(String machine) implements Fault {}
 
     /// The running postmaster accepts no new connections, while open sessions work.
     record HangPostmaster(String machine) implements Fault {}
 
-    /// Somebody orders a smart shutdown, which waits for a client that never leaves.
+    /// A smart shutdown is requested and waits for a client that never disconnects.
     record SmartShutdown(String machine) implements Fault {}
 
     /// A fast shutdown never writes its checkpoint.
@@ -54,70 +54,70 @@ public sealed interface Fault {
     /// A promotion never ends recovery.
     record HangPromotion(String machine) implements Fault {}
 
-    /// PostgreSQL throws away the log that standbys may still need.
+    /// PostgreSQL removes WAL that standbys may still need.
     record RemoveLog(String machine) implements Fault {}
 
-    /// The machine can't talk to the store.
+    /// The host is partitioned from the DCS.
     record CutFromStore(String machine, Direction direction) implements Fault {}
 
-    /// Two machines can't talk to each other.
+    /// Two hosts are partitioned from each other.
     record CutFromPeer(String machine, String peer, Direction direction) implements Fault {}
 
-    /// A machine that talks to the store and to clients, but to no other member: a standby that
-    /// falls behind.
+    /// The host reaches the DCS and the clients but no other member, so a standby falls behind.
     record CutFromPeers(String machine) implements Fault {}
 
-    /// The machine is alone: no store, no peers; clients may still reach it.
+    /// The host is partitioned from the DCS and all peers. Clients may still reach it.
     record Isolate(String machine, boolean fromClients) implements Fault {}
 
-    /// The store answers nobody.
+    /// The DCS is unreachable for all members.
     record SilentStore() implements Fault {}
 
-    /// Somebody deletes the leader key, or revokes all sessions. The store breaks its word, so
-    /// promises hold only while members can ask each other.
+    /// The leader key is deleted, optionally with all sessions. This breaks the lease contract, so
+    /// the invariants hold only while members can reach each other.
     record LoseLeaderKey(boolean withSessions) implements Fault {}
 
-    /// A backup of the store is taken.
+    /// A backup of the DCS is taken.
     record BackUpStore() implements Fault {}
 
-    /// The store returns from that backup. Promises hold only while members can ask each other.
+    /// The DCS is restored from the backup. The invariants hold only while members can reach each
+    /// other.
     record RestoreStore() implements Fault {}
 
-    /// A copy of the machine runs, with its disk, member name and advertised addresses.
+    /// A clone of the host runs with the same disk, member name and advertised addresses.
     record DuplicateMember(String machine) implements Fault {}
 
-    /// The standby is well and answers, but no source lets it replicate.
+    /// The standby is healthy and reachable, but every upstream rejects its replication connection.
     record StopStreaming(String machine) implements Fault {}
 
-    /// Somebody empties `synchronous_standby_names` with `ALTER SYSTEM`. Promises hold again once
-    /// the agent has had a cycle.
+    /// `ALTER SYSTEM` empties `synchronous_standby_names`. The invariants hold again after the
+    /// agent's next HA cycle.
     record OverrideSyncNames(String machine) implements Fault {}
 
-    /// Messages to and from an address take up to so much longer.
+    /// Messages to and from an address get a random delay of up to `upTo`.
     record SlowNetwork(String address, Duration upTo) implements Fault {}
 
-    /// What the store answers to a machine takes so much longer; what it is asked does not.
+    /// Responses from the DCS to a host are delayed; requests are not.
     record LateAnswers(String machine, Duration by) implements Fault {}
 
-    /// A part of all messages is lost, another arrives twice.
+    /// A fraction of all messages is lost, and another is duplicated.
     record LossyNetwork(double lost, double doubled) implements Fault {}
 
-    /// Starts, stops, checkpoints and promotions take up to so much longer.
+    /// Starts, stops, checkpoints and promotions get a random delay of up to `upTo`.
     record SlowPostgres(String machine, Duration upTo) implements Fault {}
 
-    /// The elapsed clock runs at another rate, within what is allowed for.
+    /// The monotonic clock drifts within the supported range.
     record ClockRate(String machine, double rate) implements Fault {}
 
-    /// The wall clock jumps, and back at the end.
+    /// The wall clock jumps, and jumps back when the fault ends.
     record WallJump(String machine, Duration by) implements Fault {}
 
-    /// An operator asks for a switchover; an empty candidate leaves the choice to the cluster.
+    /// An operator requests a switchover. An empty candidate leaves the choice to the cluster.
     record Switchover(String candidate) implements Fault {}
 
-    /// The same for later, by the leader's wall clock.
+    /// An operator schedules a switchover, by the leader's wall clock.
     record ScheduleSwitchover(String candidate, Duration in) implements Fault {}
 
-    /// An operator asks this member to take over, whatever is lost.
+    /// An operator requests a failover to this member and accepts any data loss.
     record Failover(String candidate) implements Fault {}
 
     /// An operator pauses the cluster, and resumes it at the end.
@@ -126,19 +126,19 @@ public sealed interface Fault {
     /// An operator restarts PostgreSQL.
     record Restart(String machine) implements Fault {}
 
-    /// The same for later, by that machine's wall clock.
+    /// An operator schedules a restart, by that host's wall clock.
     record ScheduleRestart(String machine, Duration in) implements Fault {}
 
-    /// An operator has a member cloned again.
+    /// An operator reinitializes a member.
     record Reinitialize(String machine) implements Fault {}
 
-    /// An operator changes a setting for a while.
+    /// An operator changes a setting temporarily.
     record Configure(String setting, Object value) implements Fault {}
 
-    /// A member goes for a while: its agent stops in an orderly way and its entry in the store is
-    /// removed.
+    /// A member is removed temporarily: its agent shuts down cleanly, and its host is powered off a
+    /// minute later.
     record RemoveMember(String machine) implements Fault {}
 
-    /// A machine that the cluster has never heard of joins it with an empty disk, and stays.
+    /// A new host with an empty disk joins the cluster permanently.
     record AddMember(String machine) implements Fault {}
 }

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Makes faults happen, and heals them.
+/// Injects and heals faults.
 public final class FaultInjector {
 
     private static final String COPY = "-copy";
     private static final long REMOVED_OFF_NANOS = 60_000_000_000L;
 
-    /// How long after a fault its victim may still be busy with it.
+    /// How long a host may still be recovering after a fault ends.
     private static final long AFTERMATH_NANOS = 60_000_000_000L;
 
     private final World world;
@@ -28,7 +28,7 @@ public final class FaultInjector {
     private final Excuses excuses = new Excuses();
     private final Set<String> keptDown = new TreeSet<>();
 
-    /// Members that were removed and still have power, each with the number of its removal.
+    /// Removed members that are still powered on, each with the sequence number of its removal.
     private final Map<String, Long> removals = new HashMap<>();
 
     private long injected;
@@ -39,25 +39,25 @@ public final class FaultInjector {
         this.operators = operators;
     }
 
-    /// How many there were.
+    /// The number of faults injected so far.
     public long injected() {
         return injected;
     }
 
-    /// Sets an episode going, from now on.
+    /// Schedules an episode, starting now.
     public void schedule(List<FaultPlan.Entry> plan) {
         for (FaultPlan.Entry entry : plan) {
             world.scheduler().in(entry.atNanos(), () -> begin(entry));
         }
     }
 
-    /// Whether something keeps the engine of this machine from acting in time.
+    /// Whether a fault prevents this host's engine from acting in time.
     public boolean excuses(String machine) {
         return excuses.excuse(machine, world.scheduler().nowNanos());
     }
 
-    /// Whether no fault is in effect, or was a moment ago, but an [Obstruction] of the agent's
-    /// access.
+    /// Whether there is no current or recent fault, other than an [Obstruction] that locks the
+    /// agent out.
     public boolean isQuiet() {
         return excuses.isQuiet(world.scheduler().nowNanos());
     }
@@ -182,7 +182,7 @@ public final class FaultInjector {
     private void remove(String name) {
         keptDown.add(name);
         supervisor.stop(machine(name));
-        // In pause its server runs on: people switch off what they have removed.
+        // In pause mode the server keeps running, so the operator powers the removed host off.
         long removal = injected;
         removals.put(name, removal);
         world.scheduler()
@@ -253,7 +253,7 @@ public final class FaultInjector {
                     Fault.Failover _,
                     Fault.Restart _,
                     Fault.Reinitialize _ -> {
-                // Over as soon as it has happened.
+                // Instantaneous: nothing to undo.
             }
         }
     }
@@ -306,9 +306,9 @@ public final class FaultInjector {
         }
     }
 
-    /// Ends everything that still goes wrong.
+    /// Ends all active faults.
     public void heal() {
-        world.note("fault", "healed", () -> "everything");
+        world.note("fault", "healed", () -> "all faults");
         world.network().heal();
         world.store().silence(false);
         keptDown.clear();

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Which faults happen in one episode, when, and for how long. They overlap as the seed has it.
+/// The faults of one episode, with their start times and durations. They may overlap.
 public final class FaultPlan {
 
-    /// @param atNanos from the beginning of the episode
-    /// @param lastsNanos until it is healed
+    /// @param atNanos the offset from the start of the episode
+    /// @param lastsNanos the time until the fault is healed
     public record Entry(long atNanos, long lastsNanos, Fault fault) {}
 
     private static final long SECOND = 1_000_000_000L;
@@ -22,10 +22,10 @@ public final class FaultPlan {
     private final SplittableRandom random;
     private final Scope scope;
 
-    /// What the configuration of a cluster allows to go wrong without breaking a promise by design.
+    /// Limits the faults to those that the cluster's configuration is designed to tolerate.
     ///
-    /// @param guarded without a guard no agent is killed or frozen while PostgreSQL goes on
-    /// @param ttlSeconds durations are drawn around it
+    /// @param guarded without a lease guard, no agent is killed or frozen while PostgreSQL runs
+    /// @param ttlSeconds the scale of the fault durations
     public record Scope(boolean guarded, boolean operators, int ttlSeconds) {}
 
     private FaultPlan(List<String> machines, Scope scope, SplittableRandom random) {
@@ -34,7 +34,7 @@ public final class FaultPlan {
         this.scope = scope;
     }
 
-    /// Draws an episode of at most so many seconds.
+    /// Draws an episode whose independent faults start within `seconds`.
     public static List<Entry> draw(
             List<String> machines, Scope scope, int seconds, SplittableRandom random) {
         FaultPlan plan = new FaultPlan(machines, scope, random);
@@ -52,7 +52,7 @@ public final class FaultPlan {
                 return lateAnswersThenNone(plan.machine(), scope.ttlSeconds() * SECOND, random);
             }
             default -> {
-                // Drawn one by one.
+                // Independent faults, drawn below.
             }
         }
         int count = 1 + random.nextInt(random.nextInt(4) == 0 ? 8 : 3);
@@ -62,7 +62,7 @@ public final class FaultPlan {
             long at = random.nextLong(seconds * SECOND);
             entries.add(new Entry(at, plan.duration(), fault));
         }
-        // By a generator of their own, so that the other faults of a seed do not depend on them.
+        // A separate generator, so that obstructions do not change the other faults of a seed.
         SplittableRandom own = new SplittableRandom(entries.getFirst().atNanos());
         if (own.nextInt(3) == 0) {
             if (own.nextInt(4) == 0) {
@@ -96,15 +96,14 @@ public final class FaultPlan {
         };
     }
 
-    /// A member is lost, perhaps the one that has just begun to make the cluster.
+    /// A member is lost at startup, possibly the one that has just begun the bootstrap.
     public static List<Entry> atBirth(List<String> machines, SplittableRandom random) {
         String lost = machines.get(random.nextInt(machines.size()));
         return List.of(new Entry(random.nextLong(SECOND), 3600 * SECOND, new Fault.PowerOff(lost)));
     }
 
-    /// One member falls behind, without a connection or with a slow one, then all the others lose
-    /// their power, at about the same time or in the same instant: whether it may lead is the
-    /// question.
+    /// One member falls behind because of a partition or a slow network. Then all others lose
+    /// power, in quick succession or at once. Tests whether the lagging member may lead.
     private List<Entry> onlyTheLaggardIsLeft(int seconds) {
         String laggard = machine();
         long ttl = scope.ttlSeconds() * SECOND;
@@ -128,8 +127,7 @@ public final class FaultPlan {
         return entries;
     }
 
-    /// A member loses the store and, after the others may have consented to its leading on, the
-    /// others.
+    /// A member loses the DCS, and later its peers, which may have given failsafe consent by then.
     private List<Entry> storeFirstThenPeers() {
         String alone = machine();
         long ttl = scope.ttlSeconds() * SECOND;
@@ -139,8 +137,8 @@ public final class FaultPlan {
                 new Entry(consented, 4 * ttl, new Fault.CutFromPeers(alone)));
     }
 
-    /// One member alone is on the store's side of a network that fell apart: it sees a free lease,
-    /// and nothing of the others, who may let a primary go on.
+    /// A partition leaves only one member with the DCS. It sees a free lease but cannot reach the
+    /// others, which may keep a primary running in failsafe mode.
     private List<Entry> storeIsWithOne() {
         String one = machine();
         long lasts = 5L * scope.ttlSeconds() * SECOND;
@@ -154,8 +152,8 @@ public final class FaultPlan {
         return entries;
     }
 
-    /// Renewals are answered late, but in time, and then not at all: the lease counts from when it
-    /// was asked for.
+    /// Responses to renewals are delayed within the timeout, and then stop. Tests that the lease is
+    /// counted from when the request was sent.
     ///
     /// @param ttl in nanoseconds
     public static List<Entry> lateAnswersThenNone(String alone, long ttl, RandomGenerator random) {
@@ -165,7 +163,7 @@ public final class FaultPlan {
                 new Entry(ttl + random.nextLong(ttl), 3 * ttl, new Fault.Isolate(alone, false)));
     }
 
-    /// Short, around the ttl, or long.
+    /// Draws a duration: short, close to `ttl`, or long.
     private long duration() {
         long ttl = scope.ttlSeconds() * SECOND;
         return switch (random.nextInt(4)) {

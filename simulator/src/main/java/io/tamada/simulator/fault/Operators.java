@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// People with their commands: they write to the store and ask agents, as `tamadactl` does.
+/// Simulated operators, who write to the DCS and call agents as `tamadactl` does.
 public final class Operators {
 
     private static final long PAUSE_TAIL_NANOS = 120_000_000_000L;
@@ -41,7 +41,7 @@ public final class Operators {
         return ClusterCodec.decode(world.storedEntries());
     }
 
-    /// @param in null for now
+    /// @param in the delay; null for an immediate switchover
     void switchover(String candidate, @Nullable Duration in) {
         ClusterView view = view();
         boolean sensible =
@@ -60,8 +60,8 @@ public final class Operators {
         return new FailoverRequest.Schedule(at.toString(), at);
     }
 
-    /// One switchover in three is bounded. The moment decides, so that it costs no chance and old
-    /// seeds stay what they were.
+    /// Bounds one switchover in three. The choice depends on the time, so that the random stream is
+    /// unaffected.
     private @Nullable Duration maxGap() {
         long second = world.scheduler().nowNanos() / 1_000_000_000L;
         return second % 3 == 0 ? Duration.ofSeconds(1) : null;
@@ -95,7 +95,7 @@ public final class Operators {
         with(machine, node -> node.request(request));
     }
 
-    /// Also what people do with a member that can't help itself.
+    /// Reinitializes a member. Also used to repair one that cannot recover by itself.
     public void reinitialize(Machine machine) {
         judgement.wipeIsAcceptedOn(machine.name());
         with(machine, node -> node.request(new OperatorRequest.Reinitialize(false, false)));

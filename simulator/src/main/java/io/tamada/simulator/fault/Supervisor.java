@@ -5,12 +5,12 @@ import io.tamada.simulator.world.Machine;
 /// Starts, stops and kills agents, as systemd does.
 public interface Supervisor {
 
-    /// Starts the agent unless one runs or the machine is off.
+    /// Starts the agent unless it is running or the host is powered off.
     void start(Machine machine);
 
-    /// Asks it to end in an orderly way, and doesn't start it again.
+    /// Requests a clean shutdown of the agent and does not restart it.
     void stop(Machine machine);
 
-    /// Ends it at once.
+    /// Kills the agent at once.
     void kill(Machine machine);
 }

@@ -1,4 +1,4 @@
-/// What goes wrong, and what operators do: as values that a seed draws.
+/// Faults and operator actions, as values drawn from a seed.
 @NullMarked
 package io.tamada.simulator.fault;
 

@@ -6,8 +6,8 @@ import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.Objects;
 
-/// What an agent finds in the store or on its disk is checked before it promotes, starts or
-/// rewinds: design invariant 12.
+/// Invariant 12: an agent verifies the state in the DCS and on its disk before it promotes, starts
+/// or rewinds.
 public final class BeliefsAreChecked extends Watching {
 
     public BeliefsAreChecked(Judgement judgement) {
@@ -17,8 +17,7 @@ public final class BeliefsAreChecked extends Watching {
     @Override
     public void starting(PostgresServer server, DataDirectory data) {
         if (!data.isConsistent()) {
-            violated(
-                    server.machine().name() + " uses what an interrupted clone or rewind has left");
+            violated(server.machine().name() + " uses the data of an interrupted clone or rewind");
         }
     }
 
@@ -46,7 +45,7 @@ public final class BeliefsAreChecked extends Watching {
         judge(server, data.branch(), data.position());
     }
 
-    /// After a restore of the store nobody leads without commits that a reachable member has.
+    /// After a DCS restore, no member may lead without commits that a reachable member has.
     private void judge(PostgresServer server, Branch branch, long position) {
         if (!judgement().wasStoreJustRestored() || judgement().isLossAcceptedOn(server.machine())) {
             return;

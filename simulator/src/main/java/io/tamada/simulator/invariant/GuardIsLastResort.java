@@ -3,14 +3,14 @@ package io.tamada.simulator.invariant;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.function.Predicate;
 
-/// No lease guard kills a primary whose engine could see to it: one that is well renews its lease
-/// when the store is back in time, or stops the server in order.
+/// The lease guard never kills a primary whose engine is healthy. Such an engine renews the lease
+/// if the DCS returns in time, or stops the server itself.
 public final class GuardIsLastResort extends Watching {
 
     private final Predicate<String> isExcused;
 
-    /// @param isExcused whether something that is wrong with this machine, or was a moment ago,
-    ///   keeps its engine from acting in time
+    /// @param isExcused whether a current or recent fault prevents this host's engine from acting
+    ///   in time
     public GuardIsLastResort(Judgement judgement, Predicate<String> isExcused) {
         super(judgement);
         this.isExcused = isExcused;

@@ -2,8 +2,8 @@ package io.tamada.simulator.invariant;
 
 import io.tamada.simulator.world.PostgresServer;
 
-/// An agent that ends in good order with its server down leaves nothing armed: a guard would kill
-/// whatever is started there next, and a watchdog would reset the machine.
+/// An agent that exits cleanly with its server stopped leaves no fencing armed. Otherwise a lease
+/// guard would kill the next server started there, and a watchdog would reset the host.
 public final class GuardStandsDown extends Watching {
 
     public GuardStandsDown(Judgement judgement) {

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the invariants share: the violations found, what operators took upon themselves, and where
-/// acknowledged commits lie.
+/// State shared by the invariants: the violations found, the risks that operators accepted, and the
+/// positions of acknowledged commits.
 public final class Judgement {
 
     private static final long ORDER_LASTS_NANOS = 600_000_000_000L;
@@ -44,7 +44,7 @@ public final class Judgement {
         world.note("oracle", name, () -> "VIOLATED: " + what);
     }
 
-    /// Reports something that only the driver of the simulation can see.
+    /// Reports a violation under an explicit invariant name.
     public void violated(String name, String what) {
         violations.add(new Violation(name, world.scheduler().nowNanos(), what));
         world.note("oracle", name, () -> "VIOLATED: " + what);
@@ -54,7 +54,7 @@ public final class Judgement {
         return violations;
     }
 
-    /// How many servers ended recovery to lead.
+    /// The number of promotions.
     public long failovers() {
         return failovers;
     }
@@ -63,7 +63,7 @@ public final class Judgement {
         failovers++;
     }
 
-    /// An operator asked this member to take over and accepted that commits may be lost.
+    /// Records that an operator requested a failover to this member and accepted data loss.
     public void lossIsAcceptedOn(String machine) {
         lossAccepted.put(machine, world.scheduler().nowNanos() + ORDER_LASTS_NANOS);
     }
@@ -72,7 +72,7 @@ public final class Judgement {
         return lossAccepted.getOrDefault(machine.name(), -1L) >= world.scheduler().nowNanos();
     }
 
-    /// An operator asked this member to throw its data away.
+    /// Records that an operator asked this member to discard its data.
     public void wipeIsAcceptedOn(String machine) {
         wipeAccepted.put(machine, world.scheduler().nowNanos() + ORDER_LASTS_NANOS);
     }
@@ -81,7 +81,8 @@ public final class Judgement {
         return wipeAccepted.getOrDefault(machine.name(), -1L) >= world.scheduler().nowNanos();
     }
 
-    /// Nobody guards anything in pause, and for as long afterwards as an old lease may live.
+    /// Suspends the fencing checks, which do not apply in pause mode or while an old lease may
+    /// still be valid after it.
     public void pausedUntil(long nanos) {
         pausedUntilNanos = nanos;
     }
@@ -90,7 +91,7 @@ public final class Judgement {
         return world.scheduler().nowNanos() < pausedUntilNanos;
     }
 
-    /// The store has returned from a backup.
+    /// Records that the DCS was restored from a backup.
     public void storeIsRestored() {
         restoredUntilNanos =
                 world.scheduler().nowNanos()
@@ -101,12 +102,12 @@ public final class Judgement {
         return world.scheduler().nowNanos() < restoredUntilNanos;
     }
 
-    /// What the store holds at this instant.
+    /// The current cluster state in the DCS.
     public ClusterView view() {
         return ClusterCodec.decode(world.storedEntries());
     }
 
-    /// The settings that the members go by.
+    /// The dynamic configuration in effect.
     public static ClusterSettings settings(ClusterView view) {
         Versioned<ConfigDocument> config = view.config();
         return config == null ? ClusterSettings.DEFAULT : ClusterSettings.of(config.value());
@@ -117,13 +118,13 @@ public final class Judgement {
         acknowledged.add(branch);
     }
 
-    /// The branches that have acknowledged commits, in the order of their first.
+    /// The branches with acknowledged commits, ordered by their first one.
     Set<Branch> acknowledgedBranches() {
         return acknowledged;
     }
 
-    /// The first acknowledged commit that a log up to this position doesn't have; null when it has
-    /// all.
+    /// Describes the first acknowledged commits that the WAL up to this position lacks; null if it
+    /// has all.
     @Nullable String missingFrom(Branch branch, long position) {
         for (Branch b : acknowledged) {
             long reach = branch.reachInto(b, position);
@@ -132,14 +133,14 @@ public final class Judgement {
                         + b.acknowledgedUpTo()
                         + " on "
                         + b
-                        + ", of which there is "
-                        + (reach < 0 ? "nothing" : "only what lies before " + reach);
+                        + ", where it has "
+                        + (reach < 0 ? "no WAL" : "WAL only up to " + reach);
             }
         }
         return null;
     }
 
-    /// After the verdict about a loss: it is not reported again.
+    /// Forgets lost commits once they have been checked, so that they are not reported again.
     void writeOff(Branch branch, long position) {
         for (Branch b : acknowledged) {
             b.forgetBeyond(branch.reachInto(b, position));

@@ -3,9 +3,8 @@ package io.tamada.simulator.invariant;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.PostgresServer;
 
-/// Nobody's commit is acknowledged while the store says that somebody else leads: with the guard
-/// on, everything that was writable under a lease has stopped before the store can give the lease
-/// to another.
+/// No commit is acknowledged while the DCS names another leader. With a lease guard, a primary
+/// stops before the DCS can grant its lease to another member.
 public final class LeaseHonoured extends Watching {
 
     private long reportedNanos = -1;

@@ -11,14 +11,13 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// While synchronous replication is active, whoever is promoted has every acknowledged commit:
-/// design invariant 2. In asynchronous mode nobody is promoted who is further behind than allowed:
-/// design invariant 3.
+/// Invariant 2: while synchronous replication is active, a promoted member has every acknowledged
+/// commit. Invariant 3: in asynchronous mode, no member is promoted with more than the allowed lag.
 ///
-/// It is active while the configuration asks for it and `/sync` says so, by the word of the leader
-/// whose commits are judged: who claims the key before its own promotion has made nobody wait. Only
-/// an operator may accept a loss: one who asks for a failover, or switches the mode off while
-/// nobody leads.
+/// Synchronous replication is active while it is configured and `/sync` shows it, as written by the
+/// leader whose commits are checked. A member that claims the key before its promotion has not made
+/// any commit wait yet. Only an operator may accept a loss, by requesting a failover or by
+/// disabling the mode while there is no leader.
 public final class NoConfirmedCommitLost extends Watching {
 
     private final Samples samples = new Samples();
@@ -61,7 +60,7 @@ public final class NoConfirmedCommitLost extends Watching {
         judge(server, branch, position, "was promoted");
     }
 
-    /// A server that starts as a primary without promotion must have everything as well.
+    /// A server that starts as a primary without a promotion must have every commit too.
     @Override
     public void becameWritable(PostgresServer server) {
         var data = server.disk();
@@ -104,8 +103,8 @@ public final class NoConfirmedCommitLost extends Watching {
                             + " are allowed");
             return;
         }
-        // What is published may be old; but not older than a leader can be silent without losing
-        // the lease.
+        // The published position may be stale, but by no more than a leader can be unreachable
+        // without losing the lease.
         HaTimings timings = settings.timings();
         Duration stale = timings.ttl().plus(timings.loopWait().multipliedBy(2)).plusSeconds(10);
         Samples.Sample known = samples.before(stale.toNanos());
@@ -119,9 +118,9 @@ public final class NoConfirmedCommitLost extends Watching {
                 lost(
                         server,
                         missing
-                                + " bytes behind what was acknowledged "
+                                + " bytes behind the position acknowledged "
                                 + stale.toSeconds()
-                                + " s before the last leader ended; "
+                                + " s before the last commit; "
                                 + allowed
                                 + " are allowed");
             }

@@ -5,7 +5,7 @@ import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.function.Function;
 
-/// A member that is tagged never to lead is not promoted, whoever asks for it.
+/// A member tagged `nofailover` is never promoted, even on request.
 public final class NofailoverHonoured extends Watching {
 
     private final Function<String, Tags> tags;

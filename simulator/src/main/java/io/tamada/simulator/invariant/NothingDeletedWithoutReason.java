@@ -5,13 +5,13 @@ import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 
-/// Data goes only where the options or an operator say so, and never the last copy of an
-/// acknowledged commit: design invariant 6.
+/// Invariant 6: data is deleted only as a setting or an operator allows, and never the last copy of
+/// an acknowledged commit.
 public final class NothingDeletedWithoutReason extends Watching {
 
     private final boolean divergedMayGo;
 
-    /// @param divergedMayGo the members are configured to clone again when they diverged
+    /// @param divergedMayGo whether members are configured to clone again after diverging
     public NothingDeletedWithoutReason(Judgement judgement, boolean divergedMayGo) {
         super(judgement);
         this.divergedMayGo = divergedMayGo;
@@ -38,7 +38,8 @@ public final class NothingDeletedWithoutReason extends Watching {
                             + ") without a setting or request that allows it");
         }
         if (judgement().isPaused()) {
-            // A leader that lost the store in pause goes on beside the next one; one of them loses.
+            // In pause mode a leader that lost the DCS runs beside the next one, and one loses
+            // data.
             return;
         }
         for (Branch b : judgement().acknowledgedBranches()) {

@@ -6,8 +6,8 @@ import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.PostgresServer;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster is born once: acknowledged commits carry one system identifier, which `/initialize`
-/// names from then on.
+/// A cluster is bootstrapped once: all acknowledged commits have the same system identifier, which
+/// `/initialize` holds from then on.
 public final class OneBootstrap extends Watching {
 
     private @Nullable SystemId born;
@@ -17,14 +17,15 @@ public final class OneBootstrap extends Watching {
         world().store().observe(this::storeChanged);
     }
 
-    /// While `/initialize` names no cluster, a member with an empty disk may begin another one.
+    /// While `/initialize` identifies no cluster, a member with an empty disk may bootstrap
+    /// another.
     private void storeChanged(String key, @Nullable String value) {
         SystemId cluster = born;
         if (cluster != null && key.equals("initialize") && !cluster.value().equals(value)) {
             violated(
                     "/initialize became "
                             + (value == null ? "absent" : "'" + value + "'")
-                            + ", but the cluster is "
+                            + ", but the cluster's system identifier is "
                             + cluster);
         }
     }
@@ -43,9 +44,9 @@ public final class OneBootstrap extends Watching {
         } else if (!born.equals(data.systemId())) {
             violated(
                     server.machine().name()
-                            + " takes writes for system "
+                            + " accepts writes with system identifier "
                             + data.systemId()
-                            + ", but the cluster is "
+                            + ", but the cluster's is "
                             + born);
         }
     }

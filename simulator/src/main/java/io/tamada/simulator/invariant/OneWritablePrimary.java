@@ -7,10 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// At no instant do two nodes both accept writes, when the guard is on: design invariant 1.
+/// Invariant 1: no split-brain. With a lease guard, two servers never accept writes at once.
 ///
-/// Two views of it: no server becomes writable while another is, and no server acknowledges
-/// anything once a later one has begun to.
+/// Checks that no server becomes writable while another is, and that no server acknowledges a
+/// commit after a later primary has.
 public final class OneWritablePrimary extends Watching {
 
     private final Set<Branch> superseded = new LinkedHashSet<>();
@@ -47,7 +47,7 @@ public final class OneWritablePrimary extends Watching {
                         server.machine().name()
                                 + " acknowledged a commit on "
                                 + branch
-                                + " after another server had begun to on "
+                                + " after another server had acknowledged one on "
                                 + current);
             }
             return;

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Where the acknowledged log stood, about once a second, for the last few minutes.
+/// The acknowledged WAL position, sampled about once a second over the last few minutes.
 final class Samples {
 
     private static final long EVERY_NANOS = 1_000_000_000L;
@@ -26,7 +26,7 @@ final class Samples {
         }
     }
 
-    /// The newest that is at least so much older than the last acknowledgement.
+    /// The newest sample that is at least `nanos` older than the last one.
     @Nullable Sample before(long nanos) {
         Sample last = samples.peekLast();
         if (last == null) {

@@ -3,13 +3,12 @@ package io.tamada.simulator.invariant;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.function.BooleanSupplier;
 
-/// A primary that serves its clients is not stopped because the agent can't log in: design
-/// invariant 9.
+/// Invariant 9: a primary that serves its clients is not stopped because its agent cannot log in.
 public final class ServingPrimaryStays extends Watching {
 
     private final BooleanSupplier quiet;
 
-    /// @param quiet whether nothing else is wrong, or was a moment ago
+    /// @param quiet whether there is no other current or recent fault
     public ServingPrimaryStays(Judgement judgement, BooleanSupplier quiet) {
         super(judgement);
         this.quiet = quiet;
@@ -19,7 +18,8 @@ public final class ServingPrimaryStays extends Watching {
     public void stopsServing(PostgresServer server) {
         if (server.locksAgentOut() && quiet.getAsBoolean()) {
             violated(
-                    server.machine().name() + " was stopped while only its agent could not log in");
+                    server.machine().name()
+                            + " was stopped only because its agent could not log in");
         }
     }
 }

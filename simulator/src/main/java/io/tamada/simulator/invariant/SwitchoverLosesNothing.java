@@ -7,9 +7,8 @@ import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import org.jspecify.annotations.Nullable;
 
-/// Whoever is promoted on the lease that a switchover has released has every acknowledged commit,
-/// in every replication mode: design invariant 8. If nobody is within a ttl, the switchover has
-/// failed.
+/// Invariant 8: a member promoted after a switchover released the lease has every acknowledged
+/// commit, in every replication mode. Without a promotion within `ttl`, the switchover has failed.
 public final class SwitchoverLosesNothing extends Watching {
 
     private @Nullable String leader;
@@ -29,7 +28,7 @@ public final class SwitchoverLosesNothing extends Watching {
         Machine old = leader == null || next != null ? null : world().machine(leader);
         leader = next;
         if (old != null && old.postgres().hasHandedOver()) {
-            // A lease that expires takes the member key with it, in the same instant.
+            // If the lease expired, the member key is deleted in the same instant.
             world().scheduler().in(1, () -> released(old));
         }
     }

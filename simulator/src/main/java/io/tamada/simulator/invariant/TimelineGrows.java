@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whoever leads goes on from the cluster's history: it holds nothing that the last acknowledged
-/// history does not, no timeline number is written twice, and no standby streams what does not
-/// belong to its own log. Design invariant 4.
+/// Invariant 4: a leader continues the cluster's history. It has no WAL outside the last
+/// acknowledged history, no timeline number is used twice, and no standby streams from a different
+/// history.
 ///
-/// A leader that lost the store right after its promotion has written on a timeline that nobody
-/// else could know of. Where the next one takes the same number, that is a loss that
-/// [NoConfirmedCommitLost] judges, and members tell the two apart by their first records.
+/// A leader that lost the DCS right after its promotion has written on a timeline that no other
+/// member could know. If the next leader uses the same number, [NoConfirmedCommitLost] checks the
+/// loss, and members distinguish the two timelines by their first WAL records.
 public final class TimelineGrows extends Watching {
 
     private final Map<Integer, Branch> byNumber = new HashMap<>();
@@ -58,7 +58,8 @@ public final class TimelineGrows extends Watching {
         }
         Branch known = history;
         if (known != null && known.lineage().contains(branch) && judgement().isPaused()) {
-            // A former leader that lost the store in pause goes on: it can't hear of its end.
+            // In pause mode a former leader that lost the DCS keeps running, unaware of its
+            // successor.
             return;
         }
         if (known != null && known == forgiven) {
@@ -69,19 +70,20 @@ public final class TimelineGrows extends Watching {
         if (known != null
                 && !branch.lineage().contains(known)
                 && !judgement().isLossAcceptedOn(server.machine())) {
-            // It went back to before the last leader; allowed only as a loss that the other
-            // invariants judge.
+            // The history forked before the last leader's branch. This is allowed only as a loss,
+            // which the other invariants check.
             if (branch.timeline() <= known.timeline() && known != forgiven) {
                 violated(
                         server.machine().name()
-                                + " writes "
+                                + " writes on "
                                 + branch
                                 + " after the cluster was on "
                                 + known);
             }
         }
         history = branch;
-        // PostgreSQL numbers by what it knows; whom an operator names may know less than others.
+        // PostgreSQL picks the number from the timelines that it knows, and an operator's candidate
+        // may know fewer than other members.
         Branch before = byNumber.put(branch.timeline(), branch);
         if (before != null && before != branch && !judgement().isLossAcceptedOn(server.machine())) {
             violated(
@@ -92,7 +94,7 @@ public final class TimelineGrows extends Watching {
         }
     }
 
-    /// It was written for less than a ttl, and the store has not heard of it.
+    /// Whether the branch was written for less than `ttl` and its timeline is not in the DCS.
     private boolean couldNotBeKnown(Branch known) {
         ClusterView view = judgement().view();
         Duration ttl = Judgement.settings(view).timings().ttl();

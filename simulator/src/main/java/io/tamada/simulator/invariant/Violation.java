@@ -1,8 +1,8 @@
 package io.tamada.simulator.invariant;
 
-/// A promise that was broken.
+/// A violation of an invariant.
 ///
-/// @param invariant the class that saw it
-/// @param atNanos virtual time
-/// @param what in a sentence
+/// @param invariant the name of the invariant
+/// @param atNanos the virtual time of the violation
+/// @param what a one-sentence description
 public record Violation(String invariant, long atNanos, String what) {}

@@ -10,15 +10,15 @@ import io.tamada.simulator.world.PostgresServer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// A member that neither leads as a primary nor streams does some work, or raises an alarm. A
-/// postmaster that hangs or never finishes its shutdown is ended: design invariant 10.
+/// Invariant 10: a member that neither runs as the primary nor streams runs a task or raises an
+/// alarm. A postmaster that hangs or never finishes its shutdown is terminated.
 public final class WaitsEnd extends Watching {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long EVERY = 5 * SECOND;
     private static final long SILENCE_MAX = 120 * SECOND;
 
-    /// For stopping a server, and for an engine that a slow network keeps busy.
+    /// Extra time to stop a server, and for an engine delayed by a slow network.
     private static final long SLACK = 60 * SECOND;
 
     private final Map<Machine, Watch> watches = new HashMap<>();
@@ -65,7 +65,7 @@ public final class WaitsEnd extends Watching {
                                 .plus(status.settings().timings().ttl())
                                 .toNanos()
                         + SLACK) {
-            violated(machine.name() + " leaves its server stuck: " + status.decision());
+            violated(machine.name() + " has not terminated its stuck server: " + status.decision());
         } else {
             watches.put(machine, watch);
         }

@@ -6,7 +6,7 @@ import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
 
-/// An invariant that watches some of the events and ignores the others.
+/// Base class for invariants. Ignores every event by default.
 abstract class Watching implements WorldObserver {
 
     private final Judgement judgement;

@@ -1,4 +1,4 @@
-/// What must hold at every instant, each as a class that watches the world.
+/// The invariants, each a class that observes the simulated world.
 @NullMarked
 package io.tamada.simulator.invariant;
 

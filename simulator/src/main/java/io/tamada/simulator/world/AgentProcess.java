@@ -4,7 +4,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.simulator.baton.SimProcess;
 import org.jspecify.annotations.Nullable;
 
-/// A running agent: its process, and the engine inside once it has been built.
+/// A running agent: its process and, once it is built, its engine.
 public final class AgentProcess {
 
     private final SimProcess process;

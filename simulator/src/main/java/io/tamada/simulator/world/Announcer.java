@@ -2,7 +2,7 @@ package io.tamada.simulator.world;
 
 import java.util.List;
 
-/// Tells all observers.
+/// Forwards each event to all observers.
 record Announcer(List<WorldObserver> observers) implements WorldObserver {
 
     @Override

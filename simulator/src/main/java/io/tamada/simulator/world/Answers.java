@@ -8,12 +8,12 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Timeline;
 import java.time.Duration;
 
-/// What a member's REST API says of it, from its published snapshot.
+/// The response of a member's REST API, built from its published status.
 final class Answers {
 
     private Answers() {}
 
-    /// As its REST API does, it waits a moment for positions as of now.
+    /// Like the REST API, waits briefly for current WAL positions.
     private static final Duration FRESH_WAIT = Duration.ofMillis(500);
 
     static PeerAnswer of(HaNode node) {

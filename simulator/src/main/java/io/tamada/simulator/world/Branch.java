@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One stretch of write-ahead log with one writer: what PostgreSQL calls a timeline, but told apart
-/// even where two servers gave theirs the same number.
+/// A range of WAL with one writer. It corresponds to a PostgreSQL timeline, but two branches stay
+/// distinct even if they have the same timeline number.
 ///
-/// Positions need no log records: a data directory is a prefix `(branch, position)`, and a commit
-/// at `(branch, position)` is in it exactly when that prefix reaches it.
+/// WAL records are not modeled: a data directory is a prefix `(branch, position)`, and it contains
+/// a commit at `(branch, position)` exactly when the prefix reaches it.
 public final class Branch {
 
     private final int timeline;
@@ -34,7 +34,7 @@ public final class Branch {
         return parent;
     }
 
-    /// Where it left its parent.
+    /// The position at which it forked from its parent.
     public long forkAt() {
         return forkAt;
     }
@@ -51,8 +51,7 @@ public final class Branch {
         end += bytes;
     }
 
-    /// The furthest commit on it that a client saw acknowledged and nobody has yet found lost; -1
-    /// for none.
+    /// The highest acknowledged commit on this branch that has not been found lost; -1 if none.
     public long acknowledgedUpTo() {
         return acknowledgedUpTo;
     }
@@ -61,13 +60,13 @@ public final class Branch {
         acknowledgedUpTo = Math.max(acknowledgedUpTo, position);
     }
 
-    /// Forgets acknowledged commits beyond a position, once their loss was judged.
+    /// Forgets acknowledged commits beyond a position, once their loss has been checked.
     public void forgetBeyond(long position) {
         acknowledgedUpTo = Math.min(acknowledgedUpTo, position);
     }
 
-    /// How far into `other` the prefix that ends here at `position` reaches; -1 when it doesn't
-    /// contain any of it.
+    /// How far the prefix that ends on this branch at `position` reaches into `other`; -1 if it
+    /// contains none of it.
     public long reachInto(Branch other, long position) {
         long reach = position;
         for (Branch b = this; b != null; b = b.parent) {
@@ -85,7 +84,7 @@ public final class Branch {
         return reachInto(other, position) >= otherPosition;
     }
 
-    /// This branch and those it came from, newest first.
+    /// This branch and its ancestors, newest first.
     public List<Branch> lineage() {
         List<Branch> all = new ArrayList<>();
         for (Branch b = this; b != null; b = b.parent) {
@@ -98,6 +97,8 @@ public final class Branch {
     public String toString() {
         return "timeline "
                 + timeline
-                + (parent == null ? "" : " (left " + parent.timeline + " at " + forkAt + ")");
+                + (parent == null
+                        ? ""
+                        : " (forked from " + parent.timeline + " at " + forkAt + ")");
     }
 }

@@ -2,8 +2,7 @@ package io.tamada.simulator.world;
 
 import java.util.SplittableRandom;
 
-/// Applications that write, all the time, to every server that takes writes and that they can
-/// reach.
+/// Applications that write continuously to every writable server that they can reach.
 public final class Clients {
 
     private static final long MILLIS = 1_000_000L;
@@ -20,7 +19,7 @@ public final class Clients {
         this.meanPauseNanos = meanPauseNanos;
     }
 
-    /// How many commits they have begun, and how many were acknowledged.
+    /// The number of commits started.
     public long written() {
         return written;
     }
@@ -29,7 +28,7 @@ public final class Clients {
         return acknowledged;
     }
 
-    /// When the last acknowledgement came in.
+    /// When the last acknowledgement arrived.
     public long lastAcknowledgedNanos() {
         return lastAcknowledgedNanos;
     }
@@ -42,7 +41,7 @@ public final class Clients {
         world.machines().forEach(this::startAt);
     }
 
-    /// Begins to try one machine, for ever.
+    /// Starts sending writes to one host, until the clients are stopped.
     public void startAt(Machine machine) {
         next(machine);
     }
@@ -85,7 +84,7 @@ public final class Clients {
                 });
     }
 
-    /// How much a client may have waited between two acknowledgements when nothing is wrong.
+    /// The longest time between two acknowledgements in a healthy cluster.
     public long patienceNanos() {
         return meanPauseNanos * 2 + 100 * MILLIS;
     }

@@ -8,7 +8,7 @@ import io.tamada.ha.model.Upstream;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What is on a machine's disk: it outlives the server, the agent and the machine's power.
+/// A host's data directory. It survives server and agent crashes and power loss.
 public final class DataDirectory {
 
     final SystemId systemId;
@@ -25,10 +25,10 @@ public final class DataDirectory {
     int newestTimeline = 1;
     @Nullable String damage;
 
-    /// A clone or a rewind has changed some of the files.
+    /// The unfinished operation that has changed some of the files, if any.
     @Nullable Partial partial;
 
-    /// What `ALTER SYSTEM` has set `synchronous_standby_names` to; null for nothing.
+    /// The value of `synchronous_standby_names` set by `ALTER SYSTEM`; null if unset.
     @Nullable String overridingNames;
 
     enum Partial {
@@ -38,10 +38,10 @@ public final class DataDirectory {
         BOOTSTRAP
     }
 
-    /// Where the log begins that is still here: a copy has none of what was before it.
+    /// The oldest WAL position still available. A copy has no WAL from before it was taken.
     long oldest;
 
-    /// Physical replication slots and from where on each keeps the log.
+    /// Physical replication slots and their `restart_lsn`.
     final TreeMap<String, Lsn> slots = new TreeMap<>();
 
     /// A new cluster.
@@ -54,14 +54,14 @@ public final class DataDirectory {
         this.checkpointTimeline = 1;
     }
 
-    /// A copy of what another server has.
+    /// A copy of another server's data.
     DataDirectory(DataDirectory source) {
         this.systemId = source.systemId;
         follow(source);
         this.oldest = source.position;
     }
 
-    /// Takes over the other's log, as a base backup and a rewind do.
+    /// Adopts the source's WAL history, as a base backup or a rewind does.
     final void follow(DataDirectory source) {
         branch = source.branch;
         position = source.position;
@@ -74,7 +74,7 @@ public final class DataDirectory {
         partial = null;
     }
 
-    /// Whether it is complete, so that a server may start on it.
+    /// Whether the data is complete, so that a server can start on it.
     public boolean isConsistent() {
         return partial == null || partial == Partial.BOOTSTRAP;
     }
@@ -95,15 +95,14 @@ public final class DataDirectory {
         return systemId;
     }
 
-    /// The log goes on here, written by this server: on the same branch only if no other has been
-    /// writing it.
+    /// Resumes writing WAL. Stays on the same branch only if no other server has written to it.
     void beginWriting() {
         if (branch.writer() != this || branch.end() != position) {
             branch = new Branch(branch.timeline(), branch, position, this);
         }
     }
 
-    /// Recovery ends: a new timeline, numbered after the newest that this server has heard of.
+    /// Ends recovery: starts a timeline numbered after the newest one that this server knows.
     void beginTimeline() {
         int next = Math.max(branch.timeline(), newestTimeline) + 1;
         branch = new Branch(next, branch, position, this);
@@ -115,12 +114,12 @@ public final class DataDirectory {
         position = branch.end();
     }
 
-    /// Removes the log up to here, whoever needs it.
+    /// Removes all WAL up to the current position, even if a standby needs it.
     void removeLog() {
         oldest = position;
     }
 
-    /// What comes next in this log is not in the other any more.
+    /// Whether the source has removed the WAL that this data needs next.
     boolean lacksLogOf(DataDirectory source) {
         return position < source.oldest;
     }

@@ -5,13 +5,13 @@ import io.tamada.ha.port.Divergence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL and its tools can tell of two data directories: by timeline numbers and history
-/// files alone.
+/// Compares two data directories as PostgreSQL and its tools do: only by timeline numbers and
+/// history files.
 final class Divergences {
 
     private Divergences() {}
 
-    /// Why a source would not serve a standby, or the standby not take it; null when they stream.
+    /// Why the standby cannot stream from the source; null if it can.
     static @Nullable String refusal(DataDirectory standby, DataDirectory source) {
         int mine = standby.branch.timeline();
         int theirs = source.branch.timeline();
@@ -20,20 +20,25 @@ final class Divergences {
         }
         Long end = endOf(mine, source);
         if (end == null) {
-            return "its history does not know timeline " + mine;
+            return "its history does not contain timeline " + mine;
         }
         if (standby.lacksLogOf(source)) {
             return "the WAL from " + standby.position + " has been removed from the source";
         }
         if (standby.position > end) {
             return theirs == mine
-                    ? "it has less than " + standby.position
-                    : "it left timeline " + mine + " at " + end + ", before " + standby.position;
+                    ? "its WAL ends before " + standby.position
+                    : "it forked from timeline "
+                            + mine
+                            + " at "
+                            + end
+                            + ", before "
+                            + standby.position;
         }
         return null;
     }
 
-    /// Where a timeline number ends in a server's own history; null when it isn't in it.
+    /// Where a timeline ends in a server's history; null if the history does not contain it.
     private static @Nullable Long endOf(int timeline, DataDirectory of) {
         List<Branch> lineage = of.branch.lineage();
         long end = of.position;
@@ -46,7 +51,7 @@ final class Divergences {
         return null;
     }
 
-    /// What a comparison before a rewind finds.
+    /// The divergence check that precedes a rewind.
     static Divergence compare(DataDirectory local, DataDirectory source) {
         int mine = local.branch.timeline();
         int theirs = source.branch.timeline();
@@ -62,11 +67,13 @@ final class Divergences {
             return sameHistory(local.branch, source.branch)
                     ? new Divergence.None()
                     : new Divergence.Diverged(
-                            "timeline " + mine + " began elsewhere on the source", false);
+                            "timeline " + mine + " starts at a different position on the source",
+                            false);
         }
         Long end = endOf(mine, source);
         if (end == null) {
-            return new Divergence.Diverged("the source's history does not know timeline " + mine);
+            return new Divergence.Diverged(
+                    "the source's history does not contain timeline " + mine);
         }
         return local.position > end
                 ? new Divergence.Diverged(
@@ -74,14 +81,12 @@ final class Divergences {
                                 + mine
                                 + " ended at "
                                 + end
-                                + ", and there is "
-                                + local.position
-                                + " here")
+                                + ", but the local position is "
+                                + local.position)
                 : new Divergence.None();
     }
 
-    /// Whether both wrote on a timeline of this number, each on one of its own: the first records
-    /// differ.
+    /// Whether each wrote its own timeline with this number, so that the first WAL records differ.
     private static boolean anotherBranch(DataDirectory local, DataDirectory source) {
         if (local.position <= local.branch.forkAt()) {
             return false;
@@ -90,7 +95,7 @@ final class Divergences {
                 .anyMatch(b -> b.timeline() == local.branch.timeline() && b != local.branch);
     }
 
-    /// Whether two history files tell of the same switches.
+    /// Whether two history files record the same timeline switches.
     static boolean sameHistory(Branch one, Branch other) {
         return switches(one).equals(switches(other));
     }
@@ -101,7 +106,7 @@ final class Divergences {
                 .toList();
     }
 
-    /// Whether a stopped or running server can be compared at all.
+    /// Whether the local server is in a state that allows the comparison.
     static boolean isComparable(DataDirectory local, boolean running) {
         return running
                 || local.state == ControlData.State.SHUT_DOWN

@@ -5,11 +5,11 @@ import io.tamada.simulator.baton.Timer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The guard process: outlives the agent, and kills the postmaster before the lease's edge if
-/// nobody moves it on.
+/// The lease guard process. It survives the agent and kills the postmaster before the lease expiry
+/// unless its deadline is extended.
 public final class LeaseGuard implements Watchdog {
 
-    /// How long before the edge it strikes: killing takes less.
+    /// How long before the lease expiry the guard fires. The kill takes less time than this.
     private static final long BEFORE_EDGE = 500_000_000L;
 
     private final World world;
@@ -25,7 +25,7 @@ public final class LeaseGuard implements Watchdog {
         this.machine = machine;
     }
 
-    /// A new agent takes over what the one before has armed, and knows of no lease yet.
+    /// Hands the guard to a new agent, which inherits the armed deadline but has no lease yet.
     public LeaseGuard ofNewAgent() {
         wanted = false;
         edgeIsKnown = false;
@@ -69,7 +69,7 @@ public final class LeaseGuard implements Watchdog {
         timer = world.scheduler().at(machine.clock().worldNanosAt(strikeAtLocal), this::look);
     }
 
-    /// Strikes if it is time.
+    /// Kills the postmaster if the deadline has passed.
     void look() {
         if (!armed || machine.isFrozen() || !machine.isPowered()) {
             return;

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How a server looks to its agent.
+/// Builds the agent's observation of a simulated server.
 final class Looks {
 
     private static final int VERSION = 170_002;

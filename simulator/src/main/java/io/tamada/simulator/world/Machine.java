@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One member's machine: its clocks, its disk with PostgreSQL, its lease guard and the agent.
+/// One member's host: its clocks, PostgreSQL server, lease guard and agent.
 public final class Machine {
 
     private final World world;
@@ -41,7 +41,7 @@ public final class Machine {
         return member;
     }
 
-    /// Differs on every machine and after every boot.
+    /// Differs between hosts and after every boot.
     String location() {
         return name + "#" + powerCycles;
     }
@@ -58,7 +58,7 @@ public final class Machine {
         return guard;
     }
 
-    /// The agent that runs here; null when none does.
+    /// The running agent; null if there is none.
     public @Nullable AgentProcess agent() {
         return agent;
     }
@@ -67,7 +67,7 @@ public final class Machine {
         agent = value;
     }
 
-    /// Powered, and not frozen as a whole.
+    /// Whether the host is powered on and not frozen.
     public boolean isRunning() {
         return powered && !frozen;
     }
@@ -80,8 +80,7 @@ public final class Machine {
         return frozen;
     }
 
-    /// Does something here after a while: not while the machine is frozen, not after it lost its
-    /// power.
+    /// Runs an action after a delay. A freeze defers it and a power loss drops it.
     void in(long delayNanos, Runnable action) {
         long mine = powerCycles;
         world.scheduler()
@@ -99,7 +98,7 @@ public final class Machine {
                         });
     }
 
-    /// Everything here stands still, while clocks go on.
+    /// Suspends all processes on the host. Its clocks keep running.
     public void freeze() {
         if (powered && !frozen) {
             frozen = true;
@@ -109,7 +108,7 @@ public final class Machine {
         }
     }
 
-    /// Goes on. The guard looks first: it has the deadline at hand and nothing else to do.
+    /// Resumes the host. The lease guard runs first, since it only has to check its deadline.
     public void thaw() {
         if (!frozen) {
             return;
@@ -125,7 +124,7 @@ public final class Machine {
         postgres.confirmedMore();
     }
 
-    /// Everything here ends; the disk stays.
+    /// Kills all processes on the host. The disk is preserved.
     public void powerOff() {
         if (!powered) {
             return;
@@ -142,23 +141,23 @@ public final class Machine {
         postgres.powerLost();
     }
 
-    /// Comes up again, with nothing started yet, if it is in service.
+    /// Powers the host on if it is in service. Starts no process.
     public void powerOn() {
         powered = inService;
     }
 
-    /// It belongs to the cluster, whether it works or not.
+    /// Whether the host belongs to the cluster, healthy or not.
     public boolean isInService() {
         return inService;
     }
 
-    /// Off until it is put into service, whatever is healed.
+    /// Powers the host off until it is put into service. Healing faults does not power it on.
     public void takeOutOfService() {
         inService = false;
         powerOff();
     }
 
-    /// From now on it can be powered on.
+    /// Allows the host to be powered on.
     public void putIntoService() {
         inService = true;
     }

@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Carries messages between machines, the store and the clients: late, lost, doubled or not at all,
-/// as faults say.
+/// Carries messages between hosts, the DCS and the clients. Faults delay, drop, duplicate or block
+/// them.
 public final class Network {
 
-    /// The store's address; machines have their names.
+    /// The address of the DCS. A host's address is its name.
     public static final String STORE = "store";
 
-    /// Where the clients are.
+    /// The address of the clients.
     public static final String CLIENTS = "clients";
 
     private static final long MILLIS = 1_000_000L;
@@ -41,7 +41,7 @@ public final class Network {
         this.scheduler = scheduler;
     }
 
-    /// Is called whenever a route was blocked or opened.
+    /// Registers a listener that runs whenever a route is blocked or opened.
     void onChange(Runnable listener) {
         listeners.add(listener);
     }
@@ -56,7 +56,7 @@ public final class Network {
         listeners.forEach(Runnable::run);
     }
 
-    /// Every message to or from this address takes up to so much longer; zero ends it.
+    /// Adds a random delay of up to `nanos` to messages to or from this address; zero removes it.
     public void slow(String address, long nanos) {
         if (nanos == 0) {
             slowedNanos.remove(address);
@@ -65,7 +65,7 @@ public final class Network {
         }
     }
 
-    /// Every message on this way takes so much longer, those on the way back don't; zero ends it.
+    /// Adds a fixed delay to messages in this direction only; zero removes it.
     public void delay(String from, String to, long nanos) {
         if (nanos == 0) {
             lateNanos.remove(new Route(from, to));
@@ -74,13 +74,13 @@ public final class Network {
         }
     }
 
-    /// The part of the messages that is lost, and the part that arrives twice.
+    /// Sets the fractions of messages that are lost and duplicated.
     public void disturb(double loss, double doubled) {
         lossRate = loss;
         doubleRate = doubled;
     }
 
-    /// Opens all routes and ends all disturbance.
+    /// Opens all routes and removes all delay, loss and duplication.
     public void heal() {
         blocked.clear();
         slowedNanos.clear();
@@ -97,7 +97,7 @@ public final class Network {
         return passes(one, other) && passes(other, one);
     }
 
-    /// How long a message takes on its way now.
+    /// Draws the latency of one message.
     public long delayNanos(String from, String to) {
         long delay = MILLIS / 5 + scheduler.random().nextLong(MILLIS);
         if (!lateNanos.isEmpty()) {
@@ -111,7 +111,7 @@ public final class Network {
         return slowed == 0 ? delay : delay + scheduler.random().nextLong(slowed);
     }
 
-    /// Sends a message that may get lost. What it does on arrival happens outside all threads.
+    /// Sends a message that may be lost. `onArrival` runs outside all simulated threads.
     public void send(String from, String to, Runnable onArrival) {
         boolean lost = lossRate > 0 && scheduler.random().nextDouble() < lossRate;
         if (lost || !passes(from, to)) {

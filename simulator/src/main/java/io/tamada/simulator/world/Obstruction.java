@@ -1,10 +1,10 @@
 package io.tamada.simulator.world;
 
-/// What stands in the way of a server that runs.
+/// A condition that impairs a running server.
 public enum Obstruction {
     LOGIN_REFUSED,
     NO_FREE_CONNECTION,
-    /// Ends with the postmaster.
+    /// Cleared when the postmaster exits.
     POSTMASTER_HANGS,
     SHUTDOWN_BLOCKED,
     PROMOTION_HANGS

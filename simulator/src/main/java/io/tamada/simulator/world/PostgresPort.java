@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An agent's hold on its machine's PostgreSQL server. Dies with the agent; the server doesn't.
+/// An agent's interface to its PostgreSQL server. It dies with the agent; the server does not.
 public final class PostgresPort implements PostgresControl {
 
     private static final long MILLIS = 1_000_000L;
@@ -93,7 +93,8 @@ public final class PostgresPort implements PostgresControl {
                 stopped());
     }
 
-    /// The files of a server that starts or stops tell so without a login.
+    /// Whether the agent needs a login and cannot get one. A starting or stopping server is
+    /// recognized from its files.
     boolean isLockedOut() {
         Phase phase = server.phase();
         return server.locksAgentOut()
@@ -169,7 +170,7 @@ public final class PostgresPort implements PostgresControl {
                 false);
     }
 
-    /// Known as soon as it is so.
+    /// Reports missing WAL without any detection delay.
     @Override
     public @Nullable MissingWal missingWal() {
         DataDirectory data = server.disk();
@@ -215,7 +216,7 @@ public final class PostgresPort implements PostgresControl {
                     PostgresOrder.ResumeReplay _,
                     PostgresOrder.ProveSlots _,
                     PostgresOrder.AssumeRole _ -> {
-                // Of no consequence here.
+                // No effect in the simulation.
             }
         }
         return new OrderResult.Done();
@@ -223,7 +224,7 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
-        world.note(machine, "task", () -> task.title() + " begins");
+        world.note(machine, "task", () -> task.title() + " started");
         TaskResult result;
         try {
             result = tasks.run(task, progress);
@@ -231,7 +232,7 @@ public final class PostgresPort implements PostgresControl {
             result = new TaskResult.Cancelled();
         }
         TaskResult ended = result;
-        world.note(machine, "task", () -> task.title() + " ends: " + ended);
+        world.note(machine, "task", () -> task.title() + " finished: " + ended);
         return ended;
     }
 
@@ -241,10 +242,10 @@ public final class PostgresPort implements PostgresControl {
         PostgresServer other = tasks.reachable(source);
         DataDirectory data = server.disk();
         if (data == null || data.damage != null) {
-            return new Divergence.Undecided("there is no usable data here");
+            return new Divergence.Undecided("there is no usable local data");
         }
         if (other == null) {
-            return new Divergence.Undecided("the source does not answer");
+            return new Divergence.Undecided("the source is unreachable");
         }
         if (other.phase() != Phase.PRIMARY) {
             return new Divergence.Undecided("the source is not a primary");

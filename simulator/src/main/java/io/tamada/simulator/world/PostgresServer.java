@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A PostgreSQL server: the postmaster of one machine, whether it runs or not. Outlives the agent.
+/// The PostgreSQL server of one host, running or not. It survives the agent.
 ///
-/// Everything it does takes virtual time and happens outside the agent's threads.
+/// Its operations take virtual time and run outside the agent's threads.
 public final class PostgresServer {
 
     static final long MILLIS = 1_000_000L;
     static final long SECONDS = 1000 * MILLIS;
 
-    /// How often a standby without a source tries to connect.
+    /// The interval at which a disconnected standby tries to connect.
     private static final long RETRY = 5 * SECONDS;
 
     private static final int CHECKPOINT_BYTES = 104;
@@ -68,7 +68,7 @@ public final class PostgresServer {
         this.change = new Reply<>(world.scheduler());
     }
 
-    // --- what it looks like
+    // --- state
 
     public Machine machine() {
         return machine;
@@ -78,7 +78,7 @@ public final class PostgresServer {
         return phase;
     }
 
-    /// Clients can write here right now, as far as this server is concerned.
+    /// Whether the server accepts writes now, regardless of the network.
     public boolean isWritable() {
         return phase == Phase.PRIMARY && machine.isRunning() && !hung && data().partial == null;
     }
@@ -87,7 +87,7 @@ public final class PostgresServer {
         return obstructions.contains(obstruction);
     }
 
-    /// The agent can't ask it, although it serves its clients.
+    /// Whether the agent cannot connect, although the server serves its clients.
     public boolean locksAgentOut() {
         return has(Obstruction.LOGIN_REFUSED) || has(Obstruction.NO_FREE_CONNECTION);
     }
@@ -106,7 +106,7 @@ public final class PostgresServer {
         return data != null;
     }
 
-    /// What is on the disk; null when nothing is.
+    /// The data directory; null if there is none.
     public @Nullable DataDirectory disk() {
         return data;
     }
@@ -135,8 +135,8 @@ public final class PostgresServer {
         return checkpointed;
     }
 
-    /// A standby answers before it has replayed all that it had when it was started. It asks for
-    /// more only then, so one that streams is past it.
+    /// Whether the standby accepts connections but is still replaying the WAL that it had at
+    /// startup. It requests more WAL only afterwards, so a streaming standby has finished.
     boolean isReplayingOwn() {
         return phase == Phase.STANDBY && world.scheduler().nowNanos() < replayedByNanos;
     }
@@ -176,7 +176,7 @@ public final class PostgresServer {
         return () -> listeners.remove(listener);
     }
 
-    /// Makes everything it does take so much longer.
+    /// Adds a random delay of up to `nanos` to starts, stops, checkpoints and promotions.
     public void slowDown(long nanos) {
         slowNanos = nanos;
     }
@@ -210,7 +210,7 @@ public final class PostgresServer {
         }
     }
 
-    /// Goes on after a while if this postmaster still lives then.
+    /// Runs an action after a delay if the same postmaster is still running.
     private void later(long delayNanos, Runnable action) {
         long mine = incarnation;
         machine.in(
@@ -227,7 +227,7 @@ public final class PostgresServer {
                 });
     }
 
-    /// The same, and not while this is in the way.
+    /// Runs an action after a delay, and not before the obstruction is removed.
     private void later(long delayNanos, Obstruction obstruction, Runnable action) {
         later(
                 delayNanos,
@@ -250,7 +250,7 @@ public final class PostgresServer {
 
     // --- data
 
-    /// The log that comes next here is not any more on the server that it follows.
+    /// Whether the upstream has removed the WAL that this server needs next.
     public boolean lacksLog() {
         Machine followed =
                 data != null && data.upstream instanceof Upstream.Member(MemberName name, _)
@@ -260,14 +260,13 @@ public final class PostgresServer {
         return data != null && there != null && data.lacksLogOf(there);
     }
 
-    /// The log that standbys may still need is removed, as when a disk is about to be full.
+    /// Removes WAL that standbys may still need, as when the disk is almost full.
     public void removeLog() {
         if (data != null) {
             data.removeLog();
         }
     }
 
-    /// Puts a finished data directory in place.
     void install(DataDirectory made) {
         data = made;
     }
@@ -312,7 +311,7 @@ public final class PostgresServer {
                     d.backupLabel = false;
                     if (asStandby) {
                         enter(Phase.STANDBY);
-                        // As good as any draw, and leaves the others as they were.
+                        // Derived from the position, so that the random stream is unaffected.
                         replayedByNanos = world.scheduler().nowNanos() + d.position % 20 * SECONDS;
                         checkpointed = true;
                         connectSoon(10 * MILLIS);
@@ -367,7 +366,7 @@ public final class PostgresServer {
                 });
     }
 
-    /// The receiver's heartbeat: set going once per machine.
+    /// Periodically checks the replication connections and reconnects. Started once per host.
     void tick() {
         long now = world.scheduler().nowNanos();
         for (Replication r : List.copyOf(followers)) {
@@ -453,8 +452,8 @@ public final class PostgresServer {
 
     // --- primary
 
-    /// Begins a commit; `answer` hears true once it is acknowledged, false when the session ends
-    /// without.
+    /// Starts a commit. `answer` receives true once it is acknowledged, or false if the session
+    /// ends first.
     void commit(long bytes, Consumer<Boolean> answer) {
         DataDirectory d = data();
         d.append(bytes);
@@ -471,7 +470,7 @@ public final class PostgresServer {
         tellAgent();
     }
 
-    /// A standby confirmed, came or went.
+    /// Called when a standby confirms WAL, connects or disconnects.
     void confirmedMore() {
         if (phase == Phase.STOPPING) {
             exitIfShipped();
@@ -559,7 +558,7 @@ public final class PostgresServer {
 
     // --- stop
 
-    /// Accepts no more connections, and goes no further until a faster shutdown is ordered.
+    /// Starts a smart shutdown: rejects new connections and waits until a faster one is requested.
     public void stopSmart() {
         if (machine.isRunning() && (phase == Phase.PRIMARY || phase == Phase.STANDBY)) {
             beginShutdown();
@@ -625,14 +624,14 @@ public final class PostgresServer {
         }
     }
 
-    /// As in a crash, but asked for.
+    /// Performs an immediate shutdown, which leaves the data as after a crash.
     void stopImmediately() {
         if (phase != Phase.DOWN) {
             if (phase != Phase.STOPPING) {
                 primaryBefore =
                         phase == Phase.PRIMARY || (phase == Phase.STARTING && primaryBefore);
             }
-            // What it was about to do, a start or a promotion, is over.
+            // Cancels a pending start or promotion.
             incarnation++;
             dropSessions();
             enter(Phase.STOPPING);
@@ -640,7 +639,7 @@ public final class PostgresServer {
         }
     }
 
-    /// Ends it this instant, by SIGKILL or by a bug of its own.
+    /// Terminates the server at once, as SIGKILL or a crash does.
     public void crash() {
         if (phase != Phase.DOWN) {
             exit();
@@ -668,7 +667,6 @@ public final class PostgresServer {
         tellAgent();
     }
 
-    /// The machine lost its power.
     void powerLost() {
         incarnation++;
         hung = false;
@@ -683,8 +681,8 @@ public final class PostgresServer {
         enter(Phase.DOWN);
     }
 
-    /// No source lets this standby replicate, as when its role has lost the right to; or one does
-    /// again.
+    /// Makes every upstream reject this standby, as if its role had lost the replication privilege,
+    /// or lifts that.
     public void refuseStream(boolean on) {
         streamRefused = on;
         if (on && source != null) {
@@ -704,12 +702,13 @@ public final class PostgresServer {
         stoppedToHandOver = true;
     }
 
-    /// It has written a shutdown checkpoint for a switchover or failover, and not started since.
+    /// Whether it wrote a shutdown checkpoint for a switchover or failover and has not started
+    /// since.
     public boolean hasHandedOver() {
         return stoppedToHandOver && data != null && data.shutdown != null;
     }
 
-    /// The postmaster and its children are stopped (SIGSTOP), or go on.
+    /// Suspends (SIGSTOP) or resumes the postmaster and its children.
     public void hang(boolean on) {
         hung = on && phase != Phase.DOWN;
         if (!hung) {

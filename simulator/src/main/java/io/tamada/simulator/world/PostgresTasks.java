@@ -13,13 +13,13 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Long work on the simulated server, done in the thread that asks for it.
+/// Runs tasks on the simulated server, in the calling thread.
 final class PostgresTasks {
 
     private static final long MILLIS = 1_000_000L;
     private static final long SECONDS = 1000 * MILLIS;
     private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
-    private static final String NO_ANSWER = "the source does not answer";
+    private static final String NO_ANSWER = "the source is unreachable";
 
     private final World world;
     private final Machine machine;
@@ -41,7 +41,7 @@ final class PostgresTasks {
         return new TaskResult.Failed(problem, true);
     }
 
-    /// Waits until something holds of the server; false when time is up.
+    /// Waits until the condition holds; false on timeout.
     private boolean awaitServer(BooleanSupplier condition, long untilNanos)
             throws InterruptedException {
         while (!condition.getAsBoolean()) {
@@ -57,7 +57,7 @@ final class PostgresTasks {
         return world.scheduler().nowNanos() + timeout.toNanos();
     }
 
-    /// The server behind an upstream, if it answers from here.
+    /// The upstream's server; null if it is unreachable from this host.
     @Nullable PostgresServer reachable(Upstream source) {
         if (!(source instanceof Upstream.Member(var name, _))) {
             return null;
@@ -79,7 +79,7 @@ final class PostgresTasks {
             case PostgresTask.FinishBootstrap() -> {
                 takeTime(100 * MILLIS, SECONDS);
                 if (server.phase() != Phase.PRIMARY) {
-                    yield failed("the server is gone");
+                    yield failed("the server is not running as a primary");
                 }
                 server.data().partial = null;
                 yield TaskResult.success();
@@ -176,7 +176,7 @@ final class PostgresTasks {
         return TaskResult.success();
     }
 
-    /// A fast shutdown becomes an immediate one when its time is over or it makes no progress.
+    /// Escalates a fast shutdown to an immediate one if it times out or makes no progress.
     private void awaitShutdown(Duration timeout) throws InterruptedException {
         long end = limit(timeout);
         while (!awaitServer(
@@ -216,7 +216,7 @@ final class PostgresTasks {
     private TaskResult promote(PostgresTask.Promote promote) throws InterruptedException {
         takeTime(MILLIS, 20 * MILLIS);
         if (!promote.lease().isHeldNow()) {
-            return failed("the lease is not held any more");
+            return failed("the lease is no longer held");
         }
         if (port.isLockedOut()) {
             return failed("the agent cannot log in");
@@ -226,7 +226,7 @@ final class PostgresTasks {
         }
         server.promote();
         try {
-            // The timeout counts only while it makes no progress.
+            // The timeout applies only while the promotion makes no progress.
             boolean goesOn = true;
             while (goesOn) {
                 goesOn =
@@ -237,13 +237,13 @@ final class PostgresTasks {
                                 && !server.has(Obstruction.PROMOTION_HANGS);
             }
         } catch (InterruptedException e) {
-            // The order can't be taken back.
+            // A promotion cannot be cancelled.
             server.stopImmediately();
             throw e;
         }
         return server.phase() == Phase.PRIMARY
                 ? TaskResult.success()
-                : failed("promotion has not ended in time");
+                : failed("the promotion timed out");
     }
 
     private TaskResult clone(Upstream source, String reason, TaskProgress progress)
@@ -252,7 +252,7 @@ final class PostgresTasks {
             return failed(NO_ANSWER);
         }
         if (server.phase() != Phase.DOWN) {
-            return failed("the server runs");
+            return failed("the server is running");
         }
         progress.state(PostgresState.CREATING_REPLICA);
         server.removeData(reason);
@@ -285,17 +285,18 @@ final class PostgresTasks {
         }
         DataDirectory data = server.data();
         if (!data.systemId.equals(from.data().systemId)) {
-            return new TaskResult.Failed("another system identifier", false);
+            return new TaskResult.Failed("the system identifiers differ", false);
         }
         if (from.data().branch.timeline() == data.branch.timeline()
                 && !Divergences.sameHistory(from.data().branch, data.branch)) {
-            return new TaskResult.Failed("pg_rewind sees one timeline and does nothing", false);
+            return new TaskResult.Failed(
+                    "pg_rewind does nothing: both servers are on the same timeline", false);
         }
         if (from.data().checkpointTimeline == data.branch.timeline()) {
-            // pg_rewind reads the control files: it sees one timeline and does nothing.
+            // pg_rewind finds the same timeline in both control files and does nothing.
             return TaskResult.success();
         }
-        // It reads the WAL first, and changes nothing meanwhile.
+        // pg_rewind reads the WAL before it changes any file.
         takeTime(100 * MILLIS, 2 * SECONDS);
         from = reachable(source);
         if (from != null && from.phase() == Phase.PRIMARY) {
@@ -307,7 +308,8 @@ final class PostgresTasks {
         if (from == null
                 || from.phase() != Phase.PRIMARY
                 || world.scheduler().random().nextInt(40) == 0) {
-            return new TaskResult.Failed("pg_rewind lost its source", data.isConsistent());
+            return new TaskResult.Failed(
+                    "pg_rewind lost the connection to the source", data.isConsistent());
         }
         data.follow(from.data());
         data.standbySignal = true;

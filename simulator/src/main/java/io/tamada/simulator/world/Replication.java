@@ -2,8 +2,8 @@ package io.tamada.simulator.world;
 
 import org.jspecify.annotations.Nullable;
 
-/// A streaming connection from a server to a standby, seen from both ends: one end may know of its
-/// end earlier.
+/// A streaming replication connection. Each end has its own state, since one may notice a
+/// disconnect before the other.
 final class Replication {
 
     private static final long MILLIS = 1_000_000L;
@@ -29,12 +29,12 @@ final class Replication {
         return standby.machine().name();
     }
 
-    /// How far the source knows the standby to have flushed.
+    /// The standby's flush position, as known to the source.
     long confirmed() {
         return confirmed;
     }
 
-    /// It has caught up once, so it counts for synchronous commits.
+    /// Whether the standby has caught up once, and so can confirm synchronous commits.
     boolean isStreaming() {
         return streaming;
     }
@@ -51,7 +51,7 @@ final class Replication {
         return world.network().connects(source.machine().name(), standby.machine().name());
     }
 
-    /// Sends what the standby has not got yet, one message at a time.
+    /// Sends the WAL that the standby lacks, one message at a time.
     void pump() {
         if (inFlight || !sourceOpen || !source.machine().isRunning()) {
             return;
@@ -108,13 +108,12 @@ final class Replication {
         }
     }
 
-    /// Looks whether the connection is of any use still; each end gives it up after its own
-    /// timeout.
+    /// Checks the connection, and closes it after it has been interrupted for the timeout.
     void check(long now) {
         boolean alive =
                 connected() && source.machine().isRunning() && standby.machine().isRunning();
         if (alive && sourceOpen != standbyOpen) {
-            // One end has been up and down meanwhile: its machine answers the other with a reset.
+            // One end has closed meanwhile, so its host responds to the other with a reset.
             closeAtSource();
             closeAtStandby();
             return;
@@ -133,7 +132,8 @@ final class Replication {
         }
     }
 
-    /// The other end learns of it if the network lets it; else by its timeout.
+    /// Closes the source's end. The standby is notified if the network allows; otherwise it times
+    /// out.
     void closeAtSource() {
         if (sourceOpen && source.machine().isRunning()) {
             sourceOpen = false;
@@ -158,7 +158,7 @@ final class Replication {
         }
     }
 
-    /// The machine of one end lost its power: that end is gone, and can't tell.
+    /// Closes one end without notifying the other, because its host lost power.
     void vanishedAt(PostgresServer end) {
         if (end == source) {
             sourceOpen = false;

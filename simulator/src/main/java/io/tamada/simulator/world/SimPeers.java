@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Asks other members through the simulated network; their agents answer in threads of their own.
+/// Calls other members over the simulated network. Each agent responds in a thread of its own.
 public final class SimPeers implements PeerClient {
 
     private final World world;
@@ -27,7 +27,7 @@ public final class SimPeers implements PeerClient {
         this.machine = machine;
     }
 
-    /// Puts a question to all at once; null stands for whoever didn't answer in time.
+    /// Sends a request to all peers in parallel. A peer that times out maps to null.
     private <T> Map<MemberName, @Nullable T> askAll(
             Collection<Peer> peers, Deadline by, Function<HaNode, T> question)
             throws InterruptedException {
@@ -78,7 +78,7 @@ public final class SimPeers implements PeerClient {
                         result.put(
                                 name,
                                 answer == null
-                                        ? new PeerAnswer.Silent("no answer in time")
+                                        ? new PeerAnswer.Silent("request timed out")
                                         : answer));
         return result;
     }
@@ -103,16 +103,16 @@ public final class SimPeers implements PeerClient {
                 .forEach((name, answer) ->
                         result.put(
                                 name,
-                                answer == null ? new Consent.Denied("no answer in time") : answer));
+                                answer == null ? new Consent.Denied("request timed out") : answer));
         return result;
     }
 
     private static Consent consent(FailsafeReply reply) {
         return switch (reply) {
             case FailsafeReply.Accepted(var position) -> new Consent.Accepted(position);
-            case FailsafeReply.Off() -> new Consent.Denied("failsafe mode is off there");
+            case FailsafeReply.Off() -> new Consent.Denied("failsafe mode is disabled on the peer");
             case FailsafeReply.Bound(String reason) -> new Consent.Denied(reason);
-            case FailsafeReply.Leading() -> new Consent.Denied("it is a running leader itself");
+            case FailsafeReply.Leading() -> new Consent.Denied("the peer is running as the leader");
         };
     }
 

@@ -8,9 +8,9 @@ import io.tamada.ha.port.SlotPlan;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A server's physical replication slots: how they are brought in line, and how they look.
+/// Synchronizes and reports a server's physical replication slots.
 ///
-/// They keep no log from being removed: here nothing is ever removed.
+/// Slots retain no WAL here: WAL is removed only by a fault, which ignores them.
 final class Slots {
 
     private Slots() {}

@@ -15,10 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One process's connection to the [StoreServer], through the network and its faults.
+/// One process's connection to the [StoreServer], over the simulated network.
 ///
-/// A call is one message there and one back: either may be lost, so that an applied write may look
-/// like silence.
+/// A call is one request and one response. Either may be lost, so an applied write may time out.
 public final class StoreClient implements KeyValueStore {
 
     private static final DcsCapabilities CAPABILITIES =
@@ -30,7 +29,7 @@ public final class StoreClient implements KeyValueStore {
                     true,
                     false);
 
-    /// After so long a client finds out that nothing comes over its connection any more.
+    /// How long a client takes to detect a broken connection.
     private static final long DEAD_AFTER_NANOS = Duration.ofSeconds(13).toNanos();
 
     private final World world;
@@ -69,19 +68,19 @@ public final class StoreClient implements KeyValueStore {
     private WriteResult write(Supplier<WriteResult> operation, Deadline by)
             throws InterruptedException {
         WriteResult result = ask(operation, by);
-        return result == null ? new WriteResult.Unknown("no answer in time") : result;
+        return result == null ? new WriteResult.Unknown("request timed out") : result;
     }
 
     private SessionResult session(Supplier<SessionResult> operation, Deadline by)
             throws InterruptedException {
         SessionResult result = ask(operation, by);
-        return result == null ? new SessionResult.Unknown("no answer in time") : result;
+        return result == null ? new SessionResult.Unknown("request timed out") : result;
     }
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
         Range result = ask(() -> new Range.Seen(world.store().range()), by);
-        return result == null ? new Range.Unknown("no answer in time") : result;
+        return result == null ? new Range.Unknown("request timed out") : result;
     }
 
     @Override
@@ -119,14 +118,13 @@ public final class StoreClient implements KeyValueStore {
         return session(() -> world.store().renewSession(session, ownedKey), by);
     }
 
-    /// As with the real stores the key is looked at by a request of its own.
+    /// As with a real DCS, checking the key takes a separate request.
     @Override
     public boolean looksAfterKeysApart() {
         return true;
     }
 
-    /// Each change is told by a message. One that is lost breaks the connection, which is noticed
-    /// later.
+    /// Sends one message per change. A lost message breaks the connection, which is detected later.
     @Override
     public Subscription watch(WakeUps wakeUps) {
         boolean[] over = {false};

@@ -19,8 +19,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The store itself: one linearizable key-value server with sessions, which expire by its own
-/// clock.
+/// The simulated DCS: a linearizable key-value server with sessions that expire by its own clock.
 public final class StoreServer {
 
     private record Item(String value, long revision, @Nullable String session) {}
@@ -64,19 +63,19 @@ public final class StoreServer {
         this.scheduler = scheduler;
     }
 
-    /// Is told of each change: the key, and its new value or null when it was deleted.
+    /// Registers an observer of each change: the key and its new value, or null for a deletion.
     public void observe(BiConsumer<String, @Nullable String> observer) {
         observers.add(observer);
     }
 
-    /// Whether it answers at all. Its clock goes on when it doesn't.
+    /// Makes the DCS unresponsive, or responsive again. Sessions still expire meanwhile.
     public void silence(boolean on) {
         silent = on;
     }
 
-    /// Deletes the leader key before its time, as another tool would.
+    /// Deletes the leader key before it expires, as another tool might.
     ///
-    /// @param withSessions everybody's session is revoked, too
+    /// @param withSessions whether to revoke all sessions too
     public void loseLeaderKey(boolean withSessions) {
         remove("leader", Precondition.whatever());
         if (withSessions) {
@@ -92,7 +91,7 @@ public final class StoreServer {
         savedSessions = ttls;
     }
 
-    /// Goes back to the snapshot. As in etcd, its sessions get their full time again.
+    /// Restores the snapshot. As in etcd, its sessions get their full TTL again.
     public void restore() {
         sessions.values().forEach(lease -> lease.expiry.cancel());
         sessions.clear();
@@ -108,7 +107,7 @@ public final class StoreServer {
         return silent;
     }
 
-    /// The value of a key, as an all-knowing observer sees it.
+    /// The current value of a key, read directly without the network.
     public @Nullable String value(String key) {
         Item item = items.get(key);
         return item == null ? null : item.value();

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What happened, in readable lines. Costs nothing when nobody listens.
+/// The trace of a run, as readable lines. Costs nothing when disabled.
 public final class Story {
 
     private final Consumer<String> lines;
@@ -16,17 +16,17 @@ public final class Story {
         this.lines = lines;
     }
 
-    /// Nobody listens.
+    /// A disabled trace.
     public static Story untold() {
         return new Story(false, _ -> {});
     }
 
-    /// Each line goes to a consumer, as it happens.
+    /// A trace that passes each line to a consumer at once.
     public static Story to(Consumer<String> lines) {
         return new Story(true, lines);
     }
 
-    /// Each line is kept.
+    /// A trace that collects its lines in a list.
     public static Story kept(List<String> lines) {
         return to(lines::add);
     }

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `synchronous_standby_names` as PostgreSQL understands it.
+/// A parsed `synchronous_standby_names`.
 ///
-/// @param any any of the names will do, rather than the first that are connected
-/// @param count how many must confirm; 0 when a commit waits for nobody
+/// @param any whether the method is `ANY` (quorum) rather than `FIRST` (priority)
+/// @param count how many standbys must confirm; 0 if commits do not wait
 record SyncNames(boolean any, int count, List<String> names) {
 
     static final SyncNames NOBODY = new SyncNames(false, 0, List.of());
@@ -45,7 +45,7 @@ record SyncNames(boolean any, int count, List<String> names) {
         return count == 0;
     }
 
-    /// The place of a standby in the list, from 1; 0 when it isn't listed.
+    /// The standby's position in the list, from 1; 0 if it is not listed.
     int priority(String standby) {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
@@ -57,8 +57,7 @@ record SyncNames(boolean any, int count, List<String> names) {
         return 0;
     }
 
-    /// Up to where commits are released, given the streaming connections; -1 when too few are
-    /// there.
+    /// The position up to which commits are confirmed; -1 if too few listed standbys are streaming.
     long confirmed(List<Replication> streaming) {
         List<Replication> listed = new ArrayList<>();
         for (Replication r : streaming) {

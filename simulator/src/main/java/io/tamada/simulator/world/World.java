@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Everything around the engines: machines, network, store, and who watches.
+/// The environment of the engines: hosts, network, DCS and observers.
 public final class World {
 
     private final BatonScheduler scheduler;
@@ -25,7 +25,7 @@ public final class World {
     private final List<WorldObserver> observers = new ArrayList<>();
     private final WorldObserver oracle;
 
-    /// @param guarded whether each machine has a lease guard
+    /// @param guarded whether each host has a lease guard
     public World(BatonScheduler scheduler, boolean guarded, Story story) {
         this.scheduler = scheduler;
         this.network = new Network(scheduler);
@@ -49,7 +49,7 @@ public final class World {
         return store;
     }
 
-    /// Everything that the store holds at this instant.
+    /// The current contents of the DCS.
     public List<KeyValueStore.Entry> storedEntries() {
         return store.range();
     }
@@ -58,7 +58,7 @@ public final class World {
         return Collections.unmodifiableCollection(machines.values());
     }
 
-    /// Those that belong to the cluster now, whether they work or not.
+    /// The hosts that currently belong to the cluster, healthy or not.
     public List<Machine> machinesInService() {
         return machines.values().stream().filter(Machine::isInService).toList();
     }
@@ -67,12 +67,12 @@ public final class World {
         return machines.get(name);
     }
 
-    /// Adds a powered machine with an empty disk.
+    /// Adds a powered-on host with an empty disk.
     public Machine addMachine(String name) {
         return addMachine(name, MemberName.of(name));
     }
 
-    /// Adds a machine with the disk, the member name and the advertised addresses of another.
+    /// Adds a host with the disk, member name and advertised addresses of another.
     public Machine addCopy(String name, Machine original) {
         Machine copy = addMachine(name, original.member());
         DataDirectory disk = original.postgres().disk();
@@ -94,7 +94,7 @@ public final class World {
         return machine;
     }
 
-    /// Somebody reads the story.
+    /// Whether tracing is enabled.
     public boolean isTold() {
         return story.isTold();
     }
@@ -111,12 +111,12 @@ public final class World {
         return oracle;
     }
 
-    /// How fast WAL travels: in some worlds a standby takes seconds to catch up.
+    /// The WAL transfer time per byte. In some runs a standby takes seconds to catch up.
     long nanosPerByte() {
         return nanosPerByte;
     }
 
-    /// How long an end of a stream waits for the other before it gives up.
+    /// The timeout after which either end closes an interrupted replication connection.
     long streamTimeoutNanos() {
         return 10 * PostgresServer.SECONDS;
     }

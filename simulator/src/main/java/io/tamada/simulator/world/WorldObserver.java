@@ -1,21 +1,21 @@
 package io.tamada.simulator.world;
 
-/// Sees what happens in the world, all-knowing and without a part in it.
+/// Observes all events in the simulated world without affecting it.
 public interface WorldObserver {
 
-    /// A server told a client that its commit is done.
+    /// A server has acknowledged a commit to a client.
     void acknowledged(PostgresServer server, Branch branch, long position);
 
-    /// A server has begun to accept writes.
+    /// A server has started to accept writes.
     void becameWritable(PostgresServer server);
 
-    /// A standby is about to end recovery with the log up to here.
+    /// A standby is about to end recovery at this WAL position.
     void promoting(PostgresServer server, Branch branch, long position);
 
-    /// A lease guard is about to kill a server that still accepts writes.
+    /// A lease guard is about to kill a writable primary or a running standby.
     void guardStrikes(PostgresServer server);
 
-    /// An agent has ended by itself, and the guard of its server is still armed.
+    /// An agent has exited on its own while its lease guard is still armed.
     void guardLeftArmed(PostgresServer server);
 
     /// A primary is stopped, or has crashed.
@@ -24,13 +24,12 @@ public interface WorldObserver {
     /// A server is started on this data.
     default void starting(PostgresServer server, DataDirectory data) {}
 
-    /// `pg_rewind` is about to undo what this data has and the source has not.
+    /// `pg_rewind` is about to undo the changes in this data that the source lacks.
     default void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {}
 
     /// A data directory was deleted.
     void dataRemoved(PostgresServer server, DataDirectory data, String reason);
 
-    /// PostgreSQL would stream though the logs differ: equal timeline numbers with different
-    /// content.
+    /// A standby would stream from a source whose WAL differs under the same timeline number.
     void corrupted(PostgresServer standby, PostgresServer source);
 }

@@ -1,4 +1,4 @@
-/// The simulated world: machines, network, store, PostgreSQL servers and clients.
+/// The simulated world: hosts, network, DCS, PostgreSQL servers and clients.
 @NullMarked
 package io.tamada.simulator.world;
 
