@@ -11,7 +11,7 @@
 
   <name>Tamada</name>
   <description>High availability for PostgreSQL: an agent, a command line and a library, compatible with Patroni</description>
-  <!-- Repositories ask for all of this. -->
+  <!-- Public Maven repositories require this metadata. -->
   <url>${home.url}</url>
   <licenses>
     <license>
@@ -65,23 +65,23 @@
   </modules>
 
   <properties>
-    <!-- Where the project is at home: the one address that whoever publishes it sets, here and in bom/pom.xml. -->
+    <!-- The project URL. Set it here and in bom/pom.xml before publishing. -->
     <home.url>https://tamada.invalid</home.url>
 
     <errorprone.excluded>none</errorprone.excluded>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Fixed, so that two builds of one commit give the same bytes. -->
+    <!-- A fixed timestamp makes the build reproducible. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What tests run: `mvn verify` leaves out the tests tagged `integration`, `mvn -Pit verify` runs all.
-         `./check` leaves out those tagged `full`. -->
+    <!-- `mvn verify` excludes the tests tagged `integration`, `./check` excludes those tagged `full`, and `mvn -Pit verify` runs
+         all. -->
     <tests.excludedTags>integration</tests.excludedTags>
     <tests.timeoutSeconds>600</tests.timeoutSeconds>
     <tests.forks>1</tests.forks>
-    <!-- Carriers: a virtual thread that waits for a class to be initialised keeps its own, and two are soon all.
-         A test JVM ends before the optimising compiler has earned back its processor time. -->
+    <!-- Eight carrier threads: a virtual thread that waits for class initialization pins its carrier, and two are soon exhausted.
+         No optimizing compiler: a test JVM exits before it pays off. -->
     <tests.jvmArguments>-Djdk.virtualThreadScheduler.parallelism=8 -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.jvmArguments>
 
     <archunit.version>1.5.0</archunit.version>
@@ -113,7 +113,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Our own artifacts: the list is written once, in the BOM. -->
+      <!-- Tamada's artifacts are listed only in the BOM. -->
       <dependency>
         <groupId>io.tamada</groupId>
         <artifactId>tamada-bom</artifactId>
@@ -122,7 +122,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- What modules name. -->
+      <!-- Direct dependencies of the modules. -->
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
@@ -176,13 +176,13 @@
         <version>${hikari.version}</version>
       </dependency>
 
-      <!-- The stores' clients. -->
+      <!-- DCS client libraries. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
         <exclusions>
-          <!-- All of Netty in one jar, twice on the class path; dcs-raft names the parts it needs. -->
+          <!-- Duplicates all Netty classes in one jar. dcs-raft declares the parts that it needs. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-all</artifactId>
@@ -192,7 +192,7 @@
             <groupId>com.alipay.sofa</groupId>
             <artifactId>hessian</artifactId>
           </exclusion>
-          <!-- 61 MB for a log that a file holds as well: a node with a log storage of our own runs without these classes. -->
+          <!-- 61 MB for SOFAJRaft's log storage, which dcs-raft replaces with its own. -->
           <exclusion>
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
@@ -208,7 +208,7 @@
         <artifactId>jetcd-grpc</artifactId>
         <version>${jetcd.version}</version>
         <exclusions>
-          <!-- Stubs for another framework, which nobody calls. -->
+          <!-- Vert.x stubs, which are not used. -->
           <exclusion>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-grpc</artifactId>
@@ -256,7 +256,7 @@
         <artifactId>client-java</artifactId>
         <version>${kubernetes-client.version}</version>
         <exclusions>
-          <!-- The same objects once more, for another format: 13 MB. -->
+          <!-- The same API objects for protobuf, 13 MB. -->
           <exclusion>
             <groupId>io.kubernetes</groupId>
             <artifactId>client-java-proto</artifactId>
@@ -288,7 +288,7 @@
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
       </dependency>
-      <!-- What a ZooKeeper server needs beside its own jars. -->
+      <!-- Additional dependencies of a ZooKeeper server. -->
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
@@ -307,7 +307,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Every module: null annotations to compile with, JUnit and AssertJ to test with. -->
+  <!-- For every module: nullness annotations, JUnit and AssertJ. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -345,8 +345,8 @@
             <proc>none</proc>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Automatic modules are what most libraries still are; and `exports` asks for null annotations to be passed on to
-                   users (`requires static transitive`), who would then need them to compile. -->
+              <!-- Most libraries are still automatic modules. The `exports` lint would demand `requires static transitive` for
+                   the nullness annotations, and users would then need them to compile. -->
               <arg>-Xlint:all,-exports,-requires-automatic,-requires-transitive-automatic</arg>
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-XDcompilePolicy=simple</arg>
@@ -393,7 +393,7 @@
           <configuration>
             <archive>
               <manifestEntries>
-                <!-- Counts only where a module has no descriptor of its own. -->
+                <!-- Takes effect only in modules without a module-info.java. -->
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                 <Implementation-Title>${project.artifactId}</Implementation-Title>
                 <Implementation-Version>${project.version}</Implementation-Version>
@@ -430,7 +430,8 @@
             <argLine>${tests.jvmArguments}</argLine>
             <forkCount>${tests.forks}</forkCount>
             <excludedGroups>${tests.excludedTags}</excludedGroups>
-            <!-- A test that hangs fails: its own limit first, in a thread that can be left behind, then the JVM's. -->
+            <!-- A hung test fails by its own timeout first, in a thread that can be abandoned, and otherwise by the timeout of
+                 the JVM. -->
             <forkedProcessTimeoutInSeconds>${tests.timeoutSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -471,7 +472,7 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
-          <!-- Its own execution and the first of all, so that an old JDK is told about before anything else can fail. -->
+          <!-- A separate execution that runs first, so that an old JDK is reported before anything else fails. -->
           <execution>
             <id>tools</id>
             <phase>validate</phase>
@@ -512,7 +513,7 @@
                   <findAllDuplicates>true</findAllDuplicates>
                   <ignoreClasses>
                     <ignoreClass>module-info</ignoreClass>
-                    <!-- Tests have one of the same name as what they test. -->
+                    <!-- Test packages have the same names as the packages that they test. -->
                     <ignoreClass>io.tamada.*.package-info</ignoreClass>
                   </ignoreClasses>
                 </banDuplicateClasses>
@@ -525,7 +526,7 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
-          <!-- Late enough that half-written code can be compiled and tested before it is formatted. -->
+          <!-- A late phase, so that unfinished code can be compiled and tested before it is formatted. -->
           <execution>
             <id>format</id>
             <phase>prepare-package</phase>
@@ -551,7 +552,8 @@
   </build>
 
   <profiles>
-    <!-- All tests, also those with real servers and PostgreSQL. `./check` runs this after it has prepared the machine. -->
+    <!-- All tests, including those with real DCS servers and PostgreSQL. `./check` uses this profile after it has prepared the
+         host. -->
     <profile>
       <id>it</id>
       <properties>
@@ -584,7 +586,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The API documentation of every module; its comments are checked in every build, by the compiler. -->
+    <!-- Builds the Javadoc of every module. The compiler checks the comments in every build. -->
     <profile>
       <id>docs</id>
       <build>

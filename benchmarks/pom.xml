@@ -48,7 +48,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- JMH generates the loops around the benchmarks, in code that no lint would let pass. -->
+          <!-- JMH generates the benchmark loops, and its code does not pass the linters. -->
           <proc>full</proc>
           <compilerArgs combine.self="override" />
           <annotationProcessorPaths combine.self="override">

@@ -143,7 +143,8 @@
         <version>0.1.0-SNAPSHOT</version>
       </dependency>
 
-      <!-- The tested versions of what the backends' client libraries share. Without them Maven picks versions that do not fit together. -->
+      <!-- The tested versions of the dependencies that the backends' client libraries share. Without them Maven picks
+           incompatible versions. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -242,7 +243,7 @@
 
   <build>
     <plugins>
-      <!-- What an old Maven takes by itself doesn't understand the same options. -->
+      <!-- The default version in older Maven releases does not accept the same options. -->
       <plugin>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.2.0</version>

@@ -34,7 +34,7 @@
     </dependency>
   </dependencies>
 
-  <!-- The tests run on the class path: they bring service providers and an HTTP server of their own. -->
+  <!-- The tests run on the class path: they have their own service providers and HTTP server. -->
   <build>
     <plugins>
       <plugin>

@@ -23,12 +23,12 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-support</artifactId>
     </dependency>
-    <!-- The calls themselves: deadlines, repetition and renewal are ours, see Etcd3Wire. -->
+    <!-- Only the gRPC stubs. Deadlines, retries and lease renewal are implemented here; see Etcd3Wire. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
-    <!-- With a Netty of its own, so that the application's version of Netty does not matter. -->
+    <!-- Includes a shaded Netty, so that the application's Netty version does not matter. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -51,7 +51,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- Generated classes bear annotations that aren't there. -->
+            <!-- The generated classes have annotations that are not on the class path. -->
             <arg>-Xlint:-classfile</arg>
           </compilerArgs>
         </configuration>

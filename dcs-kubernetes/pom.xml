@@ -23,7 +23,7 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-support</artifactId>
     </dependency>
-    <!-- Credentials, certificates and transport; requests, deadlines and what is kept of an object are ours, see Api. -->
+    <!-- Used for credentials, certificates and transport. Requests, deadlines and object parsing are implemented here. -->
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java</artifactId>

@@ -27,7 +27,7 @@
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <exclusions>
-        <!-- Its transport and what that brings along: the nodes speak over a small one of our own. -->
+        <!-- SOFAJRaft's transport and its dependencies. This module has its own, smaller transport. -->
         <exclusion>
           <groupId>com.alipay.sofa</groupId>
           <artifactId>bolt</artifactId>
@@ -40,7 +40,7 @@
           <groupId>io.netty</groupId>
           <artifactId>netty-all</artifactId>
         </exclusion>
-        <!-- Its log: 61 MB with its native libraries, for what a few files hold as well. -->
+        <!-- SOFAJRaft's log storage, 61 MB with its native libraries. This module keeps the log in plain files. -->
         <exclusion>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
@@ -59,7 +59,7 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- The voter's file. -->
+    <!-- Reads the voter's configuration file. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-configuration</artifactId>

@@ -27,7 +27,7 @@
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
     </dependency>
-    <!-- For TLS, and named by classes that are loaded without it, too. -->
+    <!-- Needed for TLS, and referenced by classes that are also loaded without TLS. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
@@ -41,7 +41,7 @@
       <artifactId>tamada-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The server, run by the tests as a process of its own. -->
+    <!-- For the ZooKeeper server that the tests run as a separate process. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -65,7 +65,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- ZooKeeper's classes bear annotations of a checker that isn't there. -->
+            <!-- ZooKeeper's classes have annotations of a static analyzer that is not on the class path. -->
             <arg>-Xlint:-classfile</arg>
           </compilerArgs>
         </configuration>

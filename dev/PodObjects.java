@@ -5,10 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// An API server of Kubernetes with pods that are objects only, until it is ended: `PodObjects FOLDER SCOPE POD...`.
+/// Runs a Kubernetes API server with Pod objects that never run, until it is terminated:
+/// `PodObjects DIRECTORY SCOPE POD...`.
 ///
-/// The namespace is named as the scope and has the rights that the manifests grant. Says `ready` when it is; FOLDER then has a
-/// kubeconfig, `account-SCOPE/config`, and `requests.log` with a line for each request that was answered.
+/// The namespace is named after the scope and has the permissions that the manifests grant. Prints
+/// `ready` when the server is up. DIRECTORY then contains the kubeconfig `account-SCOPE/config`,
+/// and `requests.log` with one line per completed request.
 class PodObjects {
     public static void main(String[] arguments) throws Exception {
         Path folder = Files.createDirectories(Path.of(arguments[0]));

@@ -17,12 +17,15 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/// Sums up Surefire's reports of all modules: counts, and every failed or skipped test by name and reason.
+/// Summarizes the Surefire reports of all modules: the totals, and the name and reason of every
+/// failed or skipped test.
 ///
-/// Run as a source file: `java dev/TestReport.java DIRECTORY [--all] [--full]`. Exits with 1 when a test failed, none ran, or a test class
-/// has no report, because its JVM ended before; with `--all` also in modules without any report, with `--full` also classes
-/// tagged `full`. What failed, and why tests were
-/// skipped, goes into `target/failed.txt` and `target/skipped.txt` below the directory, which are empty when there is nothing to tell.
+/// Run it as a source file: `java dev/TestReport.java DIRECTORY [--all] [--full]`. Exits with 1 if
+/// a test failed, no test ran, or a test class has no report because its JVM exited early. `--all`
+/// also expects reports from modules that have none, and `--full` from classes tagged `full`.
+///
+/// Writes the failures to `target/failed.txt` and the skip reasons to `target/skipped.txt` in the
+/// directory. The files are empty if there are none.
 class TestReport {
     private static final int REASON_MAX = 400;
 
@@ -30,7 +33,7 @@ class TestReport {
     private final List<String> failed = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    /// For each reason the classes whose tests were skipped.
+    /// The classes with skipped tests, by reason.
     private final Map<String, Set<String>> skippedBy = new TreeMap<>();
 
     public static void main(String[] arguments) throws Exception {
@@ -75,7 +78,7 @@ class TestReport {
                     testClasses(module.resolve("target/test-classes")).stream()
                             .filter(name -> full || !isTaggedFull(module, name))
                             .filter(name -> !Files.exists(reports.resolve("TEST-" + name + ".xml")))
-                            .forEach(name -> failed.add(name + ": did not run to its end"));
+                            .forEach(name -> failed.add(name + ": did not finish (no Surefire report)"));
                 }
             }
         }
@@ -137,7 +140,8 @@ class TestReport {
         }
     }
 
-    /// What the element `kind` of a test says, on one line and without the stack, or null when the test has no such element.
+    /// Returns the message of the test's element `kind` on one line, without the stack trace; null
+    /// if there is no such element.
     private static String reason(Element test, String kind) {
         NodeList found = test.getElementsByTagName(kind);
         if (found.getLength() == 0) {

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.tamada.dist</module.name>
-    <!-- What this module makes is a folder and an archive; it has no classes to publish. -->
+    <!-- This module builds a directory and an archive. It has no classes to publish. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -57,7 +57,7 @@
       <artifactId>tamada-dcs-kubernetes</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- For the tests that look at every module. -->
+    <!-- For the tests that check all modules. -->
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>
@@ -84,7 +84,7 @@
       <artifactId>HikariCP</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For a server of ZooKeeper, run by the tests as a process of its own. -->
+    <!-- For the ZooKeeper server that the tests run as a separate process. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -114,7 +114,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- What runs the unpacked distribution's programs comes after it is there. -->
+          <!-- Tests that run the distribution's programs must wait until it is built. -->
           <execution>
             <id>programs</id>
             <phase>integration-test</phase>
@@ -122,7 +122,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <!-- Clusters mostly wait: three at a time. -->
+              <!-- Cluster tests mostly wait, so three run in parallel. -->
               <forkCount>3</forkCount>
               <!-- The long tests then start early. -->
               <runOrder>reversealphabetical</runOrder>
@@ -149,7 +149,7 @@
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- Else a library whose version changed would be there twice. -->
+          <!-- Otherwise lib/ would keep the old jar of a library whose version has changed. -->
           <execution>
             <id>unpacked</id>
             <phase>prepare-package</phase>
@@ -167,7 +167,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- What lib/ is made of: dev/package puts it beside the archives. -->
+      <!-- The software bill of materials for lib/. dev/package copies it beside the archives. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -227,7 +227,7 @@
   </build>
 
   <profiles>
-    <!-- Its tests start hundreds of agents. -->
+    <!-- The integration tests start hundreds of agents, so this profile records the class cache first. -->
     <profile>
       <id>it</id>
       <dependencies>

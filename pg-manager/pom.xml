@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.tamada.pg</module.name>
-    <!-- Much of the build waits for this module. -->
+    <!-- Two test JVMs, because much of the build waits for this module. -->
     <tests.forks>2</tests.forks>
     <!-- Set to true if there is no C compiler. The agent then warns that it has no lease guard. -->
     <lease-guard.skip>false</lease-guard.skip>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.tamada.simulator</module.name>
-    <!-- The scheduler carries virtual threads itself, for which the JDK has no public door. -->
+    <!-- The simulator schedules virtual threads itself, for which the JDK has no public API. -->
     <tests.jvmArguments>-Xmx1g -XX:+UseSerialGC -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</tests.jvmArguments>
   </properties>
 

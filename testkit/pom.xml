@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.tamada.testkit</module.name>
-    <!-- Much of the build waits for this module. -->
+    <!-- Two test JVMs, because much of the build waits for this module. -->
     <tests.forks>2</tests.forks>
   </properties>
 

@@ -17,14 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Shows a cluster at work: it starts, it is written to, it loses its primary in three ways and never for long.
+/// Starts a cluster, writes to it continuously, and measures the write gaps of a PostgreSQL crash,
+/// a host failure and a switchover.
 ///
-/// Started by the script `demo` at the top of the source tree, which explains the options.
+/// Started by the script `demo` at the top of the source tree, which documents the options.
 public final class Demo {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /// Nobody waits until a lease has run out.
+    /// Shorter than the TTL: recovery from these events must not wait for the lease to expire.
     private static final Duration GAP_MAX = Duration.ofSeconds(Timings.FAST.ttl()).minusMillis(500);
 
     private static final Duration HOST_GAP_MAX = Duration.ofSeconds(Timings.FAST.ttl() + 5);
@@ -55,7 +56,8 @@ public final class Demo {
         this.size = cluster.members().size();
     }
 
-    /// @param arguments folder, distribution, folder of PostgreSQL's programs, number of members, then `sync`, `keep`, `check`, `pooler`
+    /// @param arguments working directory, distribution, PostgreSQL binary directory, number of
+    ///   members, then any of `sync`, `keep`, `check`, `pooler`
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path folder = Path.of(arguments[0]);
@@ -76,7 +78,7 @@ public final class Demo {
         if (flags.contains("keep") && good) {
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
-        // Not only the unattended run ends with a code that tells.
+        // The exit code reports a failure even without `--check`.
         System.exit(good ? 0 : 1);
     }
 
@@ -180,7 +182,7 @@ public final class Demo {
         show();
     }
 
-    /// Lets something happen, waits until writes are acknowledged again, and counts.
+    /// Triggers an event, waits until writes resume, and records the write gap and the lost writes.
     private Result event(String title, String step, AcknowledgedWrites writer, Event event)
             throws IOException, InterruptedException {
         screen.title(title);
@@ -207,7 +209,7 @@ public final class Demo {
         }
     }
 
-    /// Waits until every member is where it belongs.
+    /// Waits until all standbys stream and, in synchronous mode, one is synchronous.
     private void whole() {
         if (size > 1) {
             screen.await(

@@ -110,7 +110,7 @@ final class PoolerDemo {
         cluster.awaitHealthy();
     }
 
-    /// SIGALRM ends pgbench as if its time were over, with its report.
+    /// SIGALRM makes pgbench print its report and exit, as if its time limit had expired.
     private static long finish(Process pgbench, Member member)
             throws IOException, InterruptedException {
         new ProcessBuilder("sh", "-c", "kill -ALRM " + pgbench.pid()).start().waitFor();

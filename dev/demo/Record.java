@@ -8,12 +8,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Lets one member of a small cluster write down which classes it needs, so that later starts find them ready.
+/// Records a class cache from one member of a small cluster, to make later starts faster.
 public final class Record {
 
     private Record() {}
 
-    /// @param arguments an empty folder, that of the distribution, that of PostgreSQL's programs, the file to write
+    /// @param arguments an empty directory, the distribution, the PostgreSQL binary directory, the
+    ///   output file
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
         Cluster cluster = new ClusterBuilder(folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2])).build();

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// What the demo shows: titles, facts, and on a terminal how long each wait has taken so far.
+/// Prints titles and progress messages. On a terminal it also shows the elapsed time of a wait.
 final class Screen {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(25);
@@ -26,16 +26,16 @@ final class Screen {
         System.out.println("   " + text);
     }
 
-    /// Waits until something is so, and says how long it took.
+    /// Waits until a condition holds, and prints how long that took.
     ///
-    /// @throws StepFailed when it isn't in time
+    /// @throws StepFailed on timeout or interruption
     Duration await(String what, Duration atMost, BooleanSupplier condition) {
         long start = time.nanos();
         while (!condition.getAsBoolean()) {
             Duration waited = Duration.ofNanos(time.nanos() - start);
             if (waited.compareTo(atMost) > 0) {
                 clear();
-                throw new StepFailed("not within " + atMost.toSeconds() + " s: " + what);
+                throw new StepFailed("timed out after " + atMost.toSeconds() + " s: " + what);
             }
             if (live) {
                 System.out.printf("\r   %s … %s ", what, seconds(waited));

@@ -1,6 +1,6 @@
 package demo;
 
-/// A step didn't do what it shows.
+/// A step did not have the expected result.
 final class StepFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -10,12 +10,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Rows of which a client was told that they are kept.
+/// Checks the rows whose commit was acknowledged to a client.
 final class Acknowledged {
 
     private Acknowledged() {}
 
-    /// The numbers of those that the primary doesn't have.
+    /// Returns the IDs of the acknowledged rows that the primary does not have.
     static Set<Long> missing(List<NodeWriter> writers, Cluster cluster) throws SQLException {
         Set<Long> missing = new HashSet<>();
         writers.forEach(writer -> writer.rows().forEach(row -> missing.add(row.id())));

@@ -13,15 +13,15 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
-/// A cluster with all around it that faults can reach.
+/// A cluster and the parts of its environment into which faults can be injected.
 ///
-/// @param server the store, if it is a server of its own
-/// @param kinds the faults that there may be
+/// @param server the etcd server; empty with the embedded DCS
+/// @param kinds the faults that may be injected
 record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore> server, List<Fault.Kind> kinds) {
 
     static final int SIZE = 3;
 
-    /// What the arena is built below and of.
+    /// The working directory, and the locations of the software.
     record Folders(Path root, Path distribution, Path postgresPrograms) {}
 
     static Arena build(Folders folders, Flags flags) throws IOException, InterruptedException {
@@ -81,13 +81,13 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
         return means;
     }
 
-    /// What it is, for people.
+    /// Describes the setup for the report.
     String title(Flags flags) {
-        return SIZE + " members, " + (server.isPresent() ? "etcd" : "embedded store") + ", ttl " + Timings.FAST.ttl()
+        return SIZE + " members, " + (server.isPresent() ? "etcd" : "embedded DCS") + ", ttl " + Timings.FAST.ttl()
                 + " s, synchronous_mode " + flags.value("mode").orElse("false") + ", failsafe_mode "
                 + flags.value("failsafe").orElse("false") + ", lease guard "
                 + (flags.has("unguarded") ? "off" : "required") + (flags.has("divided") ? ", network namespaces" : "")
-                + (clocks.canBeStepped() ? ", clocks of their own" : "");
+                + (clocks.canBeStepped() ? ", separate wall clocks" : "");
     }
 
     void close() {

@@ -19,9 +19,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Faults in a real cluster, seeded and combined, and an oracle that looks whether it keeps its promises.
+/// Injects seeded, overlapping faults into a real cluster and checks its invariants.
 ///
-/// Started by the script `dev/chaos`, which explains the options.
+/// Started by the script `dev/chaos`, which documents the options.
 public final class Chaos {
 
     private static final int FAULTS_MAX = 3;
@@ -30,7 +30,8 @@ public final class Chaos {
     private static final Duration CONVERGED_MAX = Duration.ofSeconds(90);
     private static final Duration FACTS_MAX = Duration.ofSeconds(20);
 
-    /// What a standby that is `maximum_lag_on_failover` (1 MiB) behind may lack: a row is more than 64 bytes of WAL.
+    /// The most rows that a standby can lack within `maximum_lag_on_failover` (1 MiB). A row takes
+    /// more than 64 bytes of WAL.
     private static final int LOST_MAX = (1 << 20) / 64;
 
     private final Screen screen = new Screen(new SystemTime());
@@ -43,12 +44,12 @@ public final class Chaos {
     private final Set<Long> lost = new HashSet<>();
     private final Chronicle chronicle = new Chronicle();
 
-    /// @param faultsMin go on until so many have happened, however long it lasts
-    /// @param writtenMax how long after the last fault was over writes have to go on
-    /// @param guarded whether there is a lease guard
+    /// @param faultsMin the minimum number of faults, regardless of the duration
+    /// @param writtenMax how soon writes must resume after the last fault of a round ends
+    /// @param guarded whether the lease guard is enabled
     private record Options(Duration lasting, int faultsMin, Duration writtenMax, long seed, boolean guarded, boolean synchronous) {}
 
-    /// A fault at work.
+    /// An active fault.
     private record Inflicted(Fault fault, Chronicle.Entry entry, long endNanos, Injector.Undo undo) {}
 
     private Chaos(Options options, Arena arena) {
@@ -59,10 +60,12 @@ public final class Chaos {
         this.random = new Random(options.seed());
     }
 
-    /// @param arguments folder, distribution, PostgreSQL's programs, seconds, seed, folder of the report; then what there is
-    ///   of `mode=` (as `synchronous_mode` takes it), `failsafe=` (as `failsafe_mode` does), `unguarded`, `divided`, `disks`,
-    ///   `as=` (the command that runs another one as the members' user), `owner=` (that user), `etcd=` (the program), `clock=`
-    ///   (the library), `only=` (faults), `faults=` (at least so many), `within=` (seconds until writes go on)
+    /// @param arguments working directory, distribution, PostgreSQL binary directory, seconds,
+    ///   seed, report directory; then any of `mode=` (`synchronous_mode`), `failsafe=`
+    ///   (`failsafe_mode`), `unguarded`, `divided`, `disks`, `as=` (command prefix that switches to
+    ///   the members' user), `owner=` (that user), `etcd=` (executable), `clock=` (path of
+    ///   libfaketime), `only=` (fault names), `faults=` (minimum number), `within=` (seconds until
+    ///   writes must resume)
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Flags flags = new Flags(List.of(arguments).subList(6, arguments.length));
@@ -119,14 +122,14 @@ public final class Chaos {
             writers.add(new NodeWriter(cluster.members().get(i), i));
         }
         screen.await("first write acknowledged", STARTED_MAX, () -> count() > 0);
-        screen.await("all stream", STARTED_MAX, this::isWhole);
+        screen.await("all standbys stream", STARTED_MAX, this::isWhole);
         String systemId = StoreFacts.systemId(cluster);
         long end = System.nanoTime() + options.lasting().toNanos();
         for (int round = 1; round == 1 || System.nanoTime() - end < 0 || chronicle.faults().size() < options.faultsMin(); round++) {
             play(round);
             String id = StoreFacts.systemId(cluster);
             if (!id.equals(systemId)) {
-                chronicle.violated("round " + round + ": the system id was " + systemId + " and is " + id);
+                chronicle.violated("round " + round + ": the system identifier changed from " + systemId + " to " + id);
             }
         }
     }
@@ -135,8 +138,8 @@ public final class Chaos {
         Member first = cluster.members().getFirst();
         long lagMax = (1 << 20) - random.nextInt(1000);
         StoreFacts.change(first, lagMax);
-        // What a member tells is what it saw last, and that may be older than what it has just written.
-        screen.await("the new configuration is seen", FACTS_MAX, () -> isTold(first, lagMax));
+        // A member reports its last read of the DCS, which may predate its own write.
+        screen.await("the new configuration is visible", FACTS_MAX, () -> isTold(first, lagMax));
         StoreFacts earlier = StoreFacts.toldBy(first);
         List<Fault> faults = new ArrayList<>();
         for (int i = 1 + random.nextInt(FAULTS_MAX); i > 0; i--) {
@@ -147,13 +150,13 @@ public final class Chaos {
         inflict(faults);
         long healed = System.nanoTime();
         int before = count();
-        boolean writes = comes("writes go on", options.writtenMax(), () -> count() > before + SETTLED_WRITES);
+        boolean writes = comes("writes resume", options.writtenMax(), () -> count() > before + SETTLED_WRITES);
         long written = System.nanoTime();
-        boolean streams = comes("all stream", CONVERGED_MAX, this::isWhole);
+        boolean streams = comes("all standbys stream", CONVERGED_MAX, this::isWhole);
         long whole = System.nanoTime();
         if (!writes || !streams) {
             chronicle.violated("round " + round + ": " + (writes ? "not all members stream " : "no writes ")
-                    + (writes ? CONVERGED_MAX : options.writtenMax()).toSeconds() + " s after the last fault was over");
+                    + (writes ? CONVERGED_MAX : options.writtenMax()).toSeconds() + " s after the last fault ended");
         }
         Set<Long> missing = Acknowledged.missing(writers, cluster);
         missing.removeAll(lost);
@@ -226,7 +229,8 @@ public final class Chaos {
         return cluster.streaming() == Arena.SIZE - 1 && (!options.synchronous() || !cluster.synchronousStandbys().isEmpty());
     }
 
-    /// What the store held outlives the faults; a member that has just started may not know at once.
+    /// Checks that the DCS data survived the faults. A member that has just started may need time
+    /// to read it.
     private void remembers(StoreFacts earlier, int round) {
         for (Member member : cluster.members()) {
             String[] problem = {""};
@@ -240,8 +244,8 @@ public final class Chaos {
                     return false;
                 }
             };
-            if (!comes(member.name() + " knows what the store held", FACTS_MAX, known)) {
-                chronicle.violated("round " + round + ": told by " + member.name() + ": " + problem[0]);
+            if (!comes(member.name() + " reports intact DCS data", FACTS_MAX, known)) {
+                chronicle.violated("round " + round + ": DCS data reported by " + member.name() + ": " + problem[0]);
             }
         }
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What was done and what was found, in the order of time.
+/// The faults, round results and violations of a run, in chronological order.
 final class Chronicle {
 
     private final long startNanos = System.nanoTime();
@@ -12,11 +12,11 @@ final class Chronicle {
     private final List<Round> rounds = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
-    /// @param written from the end of the last fault until writes went on
-    /// @param converged from there until all streamed
+    /// @param written the time from the end of the last fault until writes resumed
+    /// @param converged the further time until all standbys streamed
     record Round(Duration written, Duration converged, int lost) {}
 
-    /// A fault, from when to when.
+    /// A fault with its start and end times.
     static final class Entry {
         private final String what;
         private final String victim;
@@ -65,7 +65,7 @@ final class Chronicle {
         violations.add(what);
     }
 
-    /// A reading of the clock as seconds since the beginning.
+    /// Formats a clock reading as seconds since the start of the run.
     String seconds(long nanos) {
         return "%.1f".formatted((nanos - startNanos) / 1e9);
     }

@@ -5,35 +5,36 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The members' wall clocks, each of which can be stepped: a library before the system's own adds what a file says.
+/// The members' wall clocks, which can be stepped individually. libfaketime is preloaded and adds
+/// an offset that it reads from a file.
 ///
-/// @param library empty when there is none; then there is but one clock
-/// @param folder of the files
+/// @param library the path of libfaketime; if empty, all members use the system clock
+/// @param folder the directory of the offset files
 record Clocks(String library, Path folder) {
 
     boolean canBeStepped() {
         return !library.isEmpty();
     }
 
-    /// The command that runs another one with a member's own clock.
+    /// Returns the command prefix that runs a program with a member's clock.
     List<String> enter(int member) throws IOException {
         if (!canBeStepped()) {
             return List.of();
         }
         step(member, 0);
-        // Only the time of day: what counts leases is as right as ever.
+        // Only the wall clock is faked. Leases use the monotonic clock, which stays correct.
         return List.of(
                 "env",
                 "LD_PRELOAD=" + library,
                 "FAKETIME_TIMESTAMP_FILE=" + file(member),
                 "FAKETIME_CACHE_DURATION=1",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                // Otherwise waits on the monotonic clock end at once.
+                // Otherwise waits on the monotonic clock return immediately.
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1");
     }
 
-    /// Sets a member's clock to so many seconds after the right time, or before it.
+    /// Sets the offset of a member's clock from the real time; it may be negative.
     void step(int member, int seconds) throws IOException {
         Path file = file(member);
         Path next = file.resolveSibling(file.getFileName() + ".next");

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// One etcd server, a process of its own that can be killed, frozen and cut off.
+/// An etcd server process that can be killed, frozen and partitioned.
 final class EtcdStore implements Dcs {
 
     private static final Pattern REQUESTS =
@@ -50,7 +50,7 @@ final class EtcdStore implements Dcs {
         return clientPort;
     }
 
-    /// Whether the leader key is there, by the server's own word.
+    /// Whether the leader key exists, according to etcd.
     boolean hasLeader(HttpClient http) throws IOException, InterruptedException {
         return leaderKey(http).at("kvs").value() != null;
     }
@@ -93,7 +93,7 @@ final class EtcdStore implements Dcs {
         return HttpRequest.newBuilder(URI.create("http://" + host.at(clientPort) + path)).timeout(Duration.ofSeconds(5));
     }
 
-    /// Starts it, or starts it again with what is on its disk.
+    /// Starts the server, or restarts it with its existing data.
     @Override
     public void start() throws IOException {
         if (process().isPresent()) {
@@ -109,8 +109,8 @@ final class EtcdStore implements Dcs {
         daemon.start(command, Map.of());
     }
 
-    /// How many requests it has had so far, by its own count; empty when it doesn't answer. Calls by the gRPC interface and by
-    /// the JSON gateway count alike; of a stream that stays, such as a watch, only messages to the server do.
+    /// Returns the server's request count so far; empty if it does not respond. gRPC and JSON
+    /// gateway calls both count. On a stream, such as a watch, only client messages count.
     Optional<Long> requests() {
         HttpRequest request = request("/metrics").build();
         try (HttpClient http = HttpClient.newHttpClient()) {

@@ -7,26 +7,26 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/// Something that is done to a member or to the store, and undone later. Drawn before it is known who leads then.
+/// A temporary fault of a member or the DCS. It is drawn before the leader at that time is known.
 ///
-/// @param leader whether it hits whoever leads; else the member with the number
-/// @param other the number of another one, for what needs two
-/// @param after how long after the beginning of its round
+/// @param leader whether it targets the current leader instead of member `number`
+/// @param other the offset from the target to a second member, for faults that involve two
+/// @param after the delay from the start of its round
 record Fault(Kind kind, boolean leader, int number, int other, Duration after, Duration lasting) {
 
-    /// What some faults need.
+    /// The prerequisites of some faults.
     enum Means {
         /// Network namespaces and small disks.
         DIVISION,
-        /// A store that is a server of its own.
+        /// An external DCS server.
         SERVER,
         /// A wall clock for each member.
         CLOCKS,
-        /// Disks that can stand still.
+        /// Disks that can be frozen.
         DISKS
     }
 
-    /// What is done.
+    /// The fault types.
     enum Kind {
         KILL_AGENT("agent killed"),
         FREEZE_AGENT("agent frozen"),
@@ -66,10 +66,10 @@ record Fault(Kind kind, boolean leader, int number, int other, Duration after, D
             return text;
         }
 
-        /// All that these means allow, or of them those with the names.
+        /// Returns the faults that these means allow, filtered by name.
         ///
-        /// @param names empty: all
-        /// @throws IllegalArgumentException when a name is none of those
+        /// @param names the fault names; empty for all
+        /// @throws IllegalArgumentException if a name is unknown or its fault is unavailable
         static List<Kind> of(Set<Means> means, List<String> names) {
             List<Kind> possible = Arrays.stream(values())
                     .filter(kind -> means.containsAll(kind.needs))
@@ -79,19 +79,20 @@ record Fault(Kind kind, boolean leader, int number, int other, Duration after, D
             }
             for (String name : names) {
                 if (possible.stream().noneMatch(kind -> kind.text.equals(name))) {
-                    throw new IllegalArgumentException("there is no fault '" + name + "' here, but these: "
+                    throw new IllegalArgumentException("unknown or unavailable fault '" + name + "'; choose from: "
                             + possible.stream().map(Kind::text).collect(Collectors.joining(", ")));
                 }
             }
             return possible.stream().filter(kind -> names.contains(kind.text)).toList();
         }
 
-        /// Members bear with a disk for a while: this takes longer to be noticed than anything else.
+        /// Returns the factor for the duration. Members tolerate a frozen disk for a while, so it
+        /// takes longer to detect than other faults.
         private int patience() {
             return this == FREEZE_DISK ? 5 : 1;
         }
 
-        /// Whether it hits the store itself.
+        /// Whether it targets the DCS server.
         boolean isOfStore() {
             return this == KILL_STORE || this == FREEZE_STORE || this == RESTART_STORE;
         }
@@ -100,7 +101,7 @@ record Fault(Kind kind, boolean leader, int number, int other, Duration after, D
     private static final int AFTER_MILLIS_MAX = 2000;
     private static final int LASTING_MILLIS_MAX = 9000;
 
-    /// A random one of these kinds.
+    /// Draws a random fault of one of these kinds.
     static Fault random(RandomGenerator random, int size, List<Kind> kinds) {
         Kind kind = kinds.get(random.nextInt(kinds.size()));
         int number = random.nextInt(size);

@@ -3,7 +3,7 @@ package demo;
 import java.util.List;
 import java.util.Optional;
 
-/// What the script hands over: words, and words with a value, as `word=value`.
+/// The arguments that the script passes, each as `name` or `name=value`.
 record Flags(List<String> given) {
 
     boolean has(String word) {
@@ -17,12 +17,12 @@ record Flags(List<String> given) {
                 .findFirst();
     }
 
-    /// A value of several words.
+    /// Returns a space-separated value as a list.
     List<String> words(String word) {
         return value(word).map(value -> List.of(value.split(" "))).orElse(List.of());
     }
 
-    /// A value of several parts between commas.
+    /// Returns a comma-separated value as a list.
     List<String> list(String word) {
         return value(word).map(value -> List.of(value.split(","))).orElse(List.of());
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Does faults to a cluster, and undoes them.
+/// Injects faults into a cluster, and reverts them.
 final class Injector {
 
     private static final int BLOCK = 1 << 20;
@@ -32,7 +32,7 @@ final class Injector {
         this.store = arena.server();
     }
 
-    /// How to undo it.
+    /// Reverts a fault.
     interface Undo {
         void run() throws IOException, InterruptedException;
     }
@@ -101,7 +101,7 @@ final class Injector {
         };
     }
 
-    /// Without waiting for the processes to end: they can't while their disk is frozen.
+    /// Does not wait for the processes to exit: they cannot while their disk is frozen.
     private static void kill(Member victim) {
         victim.processes().forEach(ProcessHandle::destroyForcibly);
     }
@@ -110,7 +110,7 @@ final class Injector {
         return store.orElseThrow();
     }
 
-    /// Behind the members in the network.
+    /// The network index of the DCS server, which follows those of the members.
     private int storeNumber() {
         return cluster.members().size();
     }
@@ -121,7 +121,8 @@ final class Injector {
         return () -> clocks.step(number, 0);
     }
 
-    /// Waits for the agent that was asked to stop and no other: another fault may have killed it and started the next.
+    /// Waits only for the agent that was signalled: another fault may have killed it and started a
+    /// new one.
     private static Undo stopAndStart(Member victim) {
         Optional<ProcessHandle> stopping = victim.agent();
         stopping.ifPresent(ProcessHandle::destroy);
@@ -164,24 +165,24 @@ final class Injector {
         List<String> command = new ArrayList<>(List.of("kill", "-" + name));
         processes.stream().filter(ProcessHandle::isAlive).forEach(process -> command.add(Long.toString(process.pid())));
         if (command.size() > 2) {
-            // One that has ended meanwhile is no failure.
+            // The exit code is ignored, because a process may have exited in the meantime.
             new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
         }
     }
 
-    /// One of the postmaster's children; none when there is none.
+    /// Returns one child of the postmaster; empty if it has none.
     private static List<ProcessHandle> backend(Member victim, int which) {
         List<ProcessHandle> backends = victim.postmaster().stream().flatMap(ProcessHandle::children).toList();
         return backends.isEmpty() ? List.of() : List.of(backends.get(which % backends.size()));
     }
 
-    /// Lets an operator ask for something, who doesn't wait for what comes of it.
+    /// Runs a `tamadactl` command in the background, without waiting for its result.
     private Undo operator(String... command) {
         Thread.ofVirtual().start(() -> {
             try {
                 cluster.ctl(command);
             } catch (IOException e) {
-                // Refused: it can't be done just now.
+                // The cluster may refuse the command during a fault.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -191,7 +192,7 @@ final class Injector {
 
     private Undo isolate(int number) throws IOException, InterruptedException {
         List<int[]> ways = new ArrayList<>();
-        // With the store, where that is a server.
+        // Includes the external DCS server, if there is one.
         for (int i = 0; i < cluster.members().size() + (store.isPresent() ? 1 : 0); i++) {
             if (i != number) {
                 ways.addAll(both(number, i));
@@ -217,13 +218,14 @@ final class Injector {
                 try {
                     network.heal(way[0], way[1]);
                 } catch (IOException e) {
-                    // Another fault that cut the same way is over already, and healed both.
+                    // An overlapping fault on the same link has ended and already restored it.
                 }
             }
         };
     }
 
-    /// Whoever writes there waits; reads go on. Frozen already, it thaws with the fault that froze it.
+    /// Blocks writes to the disk, but not reads. If it is already frozen, the earlier fault thaws
+    /// it.
     private static Undo freezeDisk(Path disk) throws IOException, InterruptedException {
         boolean frozen = new ProcessBuilder("fsfreeze", "--freeze", disk.toString()).start().waitFor() == 0;
         return frozen

@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Members, and maybe a store, in network namespaces of their own, joined by a bridge, whose packets can be lost in each direction.
+/// Puts the members and an optional DCS server in separate network namespaces, joined by a bridge.
+/// Packets can be dropped in each direction separately.
 ///
-/// Where there may be no namespaces, all live on the loopback interface, and nothing can be cut.
+/// Without namespaces, all use the loopback interface and no partition is possible.
 final class Network implements AutoCloseable {
 
     private final String name = "tch" + ProcessHandle.current().pid() % 100_000;
@@ -21,7 +22,7 @@ final class Network implements AutoCloseable {
         this.divided = divided;
     }
 
-    /// @param divided whether there may be namespaces
+    /// @param divided whether to use namespaces
     static Network of(int size, boolean divided) throws IOException, InterruptedException {
         Network network = new Network(size, divided);
         if (divided) {
@@ -52,9 +53,9 @@ final class Network implements AutoCloseable {
         return subnet + (index + 1);
     }
 
-    /// Where one lives.
+    /// Returns the host with this index.
     ///
-    /// @param more the command that runs another one as it is run there
+    /// @param more an additional command prefix for its programs
     Host host(int index, List<String> more) {
         List<String> enter = new ArrayList<>();
         if (divided) {
@@ -64,7 +65,7 @@ final class Network implements AutoCloseable {
         return new Host(divided ? address(index) : Host.LOOPBACK.address(), enter);
     }
 
-    /// From now on nothing that one sends reaches the other. It isn't told.
+    /// Drops all packets in one direction, without an error for the sender.
     void cut(int from, int to) throws IOException, InterruptedException {
         run("ip", "-n", space(from), "neighbour", "replace", address(to), "lladdr", "02:00:00:00:00:01", "dev", "eth0",
                 "nud", "permanent");

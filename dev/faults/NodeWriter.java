@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// A client of one member alone, who writes unique rows whenever its server accepts them, whoever leads.
+/// A client of one member. It writes unique rows whenever that server accepts them, regardless of
+/// which member is the leader.
 ///
-/// Three of them show who accepts writes at each instant, and which rows were acknowledged.
+/// One writer per member shows which servers accept writes at any time, and which rows were
+/// acknowledged.
 final class NodeWriter implements AutoCloseable {
 
     static final String TABLE = "chaos_rows";
@@ -23,17 +25,17 @@ final class NodeWriter implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long IDS_EACH = 1_000_000_000L;
 
-    /// What its client sees of a server.
+    /// The state of a server as seen by its client.
     enum Role {
         DOWN,
         STANDBY,
         WRITABLE
     }
 
-    /// An acknowledged row, with the readings of the clock around it.
+    /// An acknowledged row, with the times of its request and acknowledgment.
     record Row(long id, long sentNanos, long acknowledgedNanos) {}
 
-    /// From a moment on.
+    /// A role change and its time.
     record Change(long nanos, Role role) {}
 
     private final Member member;
@@ -85,7 +87,8 @@ final class NodeWriter implements AutoCloseable {
                 insert.setLong(1, id);
                 long sent = System.nanoTime();
                 insert.executeUpdate();
-                // A commit that was cancelled while it waited for a standby is there but not confirmed: a warning tells.
+                // A warning means that the wait for a synchronous standby was cancelled: the row is
+                // committed locally, but not confirmed.
                 if (insert.getWarnings() == null) {
                     keep(new Row(id, sent, System.nanoTime()));
                 }
@@ -94,7 +97,7 @@ final class NodeWriter implements AutoCloseable {
         }
     }
 
-    /// @return true when it is to end
+    /// @return true if the writer must stop
     private boolean pause() {
         try {
             return stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);

@@ -4,15 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A time for which two servers are proven to have both accepted writes.
+/// An interval in which two servers provably both accepted writes (split-brain).
 ///
-/// @param fromNanos a reading of the clock of [System#nanoTime()]
+/// @param fromNanos the start, as a [System#nanoTime()] reading
 record Overlap(String one, String other, long fromNanos, Duration length) {
 
-    /// Between two writes further apart than this a server may have been something else.
+    /// Between two writes further apart than this, the server may not have been writable.
     private static final long GAP_NANOS = 1_000_000_000L;
 
-    /// Writes of one server without a gap: it accepted writes from the first's answer until the last was sent, and longer.
+    /// Consecutive writes to one server. It was writable at least from the first acknowledgment
+    /// until the last write was sent.
     private record Spell(long firstSent, long firstAcknowledged, long lastSent, long lastAcknowledged) {
 
         Spell with(NodeWriter.Row row) {
@@ -24,7 +25,7 @@ record Overlap(String one, String other, long fromNanos, Duration length) {
         }
     }
 
-    /// All there are.
+    /// Returns the overlaps of all pairs of writers.
     static List<Overlap> among(List<NodeWriter> writers) {
         List<Overlap> found = new ArrayList<>();
         for (int i = 0; i < writers.size(); i++) {

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What a run has shown, as text and as a page with a time line.
+/// The result of a run, as text and as an HTML page with a chart.
 ///
-/// @param lost the numbers of acknowledged rows that were lost
+/// @param lost the IDs of the acknowledged rows that were lost
 record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<Overlap> overlaps, Set<Long> lost) {
 
     private static final int PIXELS_PER_SECOND = 12;
@@ -31,9 +31,9 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
                 + overlaps.stream().mapToLong(overlap -> overlap.length().toMillis()).sum() + " ms, " + overlaps.size()
                 + " times");
         lines.add("acknowledged rows: " + writers.stream().mapToInt(NodeWriter::count).sum() + ", lost: " + lost.size());
-        lines.add("longest from the last fault's end until writes go on: " + longest(Chronicle.Round::written)
-                + " s, from there until all stream: " + longest(Chronicle.Round::converged) + " s");
-        lines.add("kinds: " + chronicle.faults().stream()
+        lines.add("longest time from the last fault's end until writes resume: " + longest(Chronicle.Round::written)
+                + " s, then until all standbys stream: " + longest(Chronicle.Round::converged) + " s");
+        lines.add("faults by type: " + chronicle.faults().stream()
                 .collect(Collectors.groupingBy(Chronicle.Entry::what, java.util.TreeMap::new, Collectors.counting())));
         return lines;
     }
@@ -73,8 +73,8 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
                 .bad { color: #d00 }
                 </style>
                 <h1>Chaos</h1><p>%1$s</p><ul>%2$s</ul>
-                <p>Each member: faults (orange), what its client sees of the server (grey: down, blue: standby, green: accepts
-                writes), acknowledged writes in each quarter of a second (red: some are lost). Red bars: two accepted writes.</p>
+                <p>For each member: faults (orange), the server state seen by its client (grey: down, blue: standby, green:
+                writable), and acknowledged writes per 250 ms (red: some were lost). Red bars: two writable servers.</p>
                 <div class="line"><svg width="%3$d" height="%4$d">
                 %5$s</svg></div></html>
                 """.formatted(

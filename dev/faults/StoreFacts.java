@@ -11,16 +11,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the store holds that must outlive every agent, as one member tells it.
+/// The DCS data that must survive the loss of all agents, as one member reports it.
 ///
 /// @param config the dynamic configuration
-/// @param history one line for each change of timeline, oldest first, each with the timeline that ended and where it did
+/// @param history one entry per timeline switch, oldest first, with the old timeline and its end
+///   LSN
 record StoreFacts(Map<?, ?> config, List<String> history) {
 
     private static final String CHANGED = "maximum_lag_on_failover";
     private static final Pattern TITLE = Pattern.compile("Cluster: \\S+ \\(([^)]*)\\)");
 
-    /// @throws IOException when the member doesn't tell
+    /// @throws IOException if the member does not return valid responses
     static StoreFacts toldBy(Member member) throws IOException {
         List<String> history = new ArrayList<>();
         try {
@@ -30,34 +31,34 @@ record StoreFacts(Map<?, ?> config, List<String> history) {
             }
             return new StoreFacts((Map<?, ?>) member.rest().json("/config").value(), history);
         } catch (JsonException e) {
-            throw new IOException(member.name() + " tells something that isn't JSON", e);
+            throw new IOException(member.name() + " returned invalid JSON", e);
         }
     }
 
-    /// The cluster's identity, from the store's key and not from a server.
+    /// Returns the system identifier from the DCS, not from PostgreSQL.
     static String systemId(Cluster cluster) throws IOException, InterruptedException {
         Matcher title = TITLE.matcher(cluster.ctl("list"));
         return title.find() ? title.group(1) : "none";
     }
 
-    /// Changes the configuration, so that there is something new to be kept.
+    /// Changes the dynamic configuration, so that the DCS has new data to preserve.
     static void change(Member member, long lagMax) throws IOException {
         member.rest().configure(Map.of(CHANGED, lagMax));
     }
 
-    /// What was changed last; 0 when nothing is said of it.
+    /// Returns `maximum_lag_on_failover`, the setting that each round changes; 0 if it is unset.
     long lagMax() {
         return config.get(CHANGED) instanceof Number number ? number.longValue() : 0;
     }
 
-    /// What is wrong when these facts are told after those.
+    /// Describes the data that was lost or changed since the earlier report; empty if none was.
     Optional<String> lostSince(StoreFacts earlier) {
         if (!config.equals(earlier.config)) {
-            return Optional.of("the configuration was " + earlier.config + " and is " + config);
+            return Optional.of("the configuration changed from " + earlier.config + " to " + config);
         }
         if (history.size() < earlier.history.size()
                 || !history.subList(0, earlier.history.size()).equals(earlier.history)) {
-            return Optional.of("the history was " + earlier.history + " and is " + history);
+            return Optional.of("the history changed from " + earlier.history + " to " + history);
         }
         return Optional.empty();
     }

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Clients that nobody wants: who hold connections and say nothing, who send and read slowly, who end in the middle, who
-/// ask again and again without reading, who send headers without end. Each comes back as soon as it was thrown out.
+/// Misbehaving clients. They hold idle connections, write slowly, stop in the middle of a request,
+/// pipeline requests without reading, or send 1 MB headers. All but the idle ones reconnect as soon
+/// as they are disconnected.
 final class Crowd implements AutoCloseable {
 
-    /// Of each kind but the idle ones.
+    /// The number of clients of each active kind. A tenth as many send large headers.
     private static final int EACH = 50;
 
     private static final byte[] HUGE_HEADER =
@@ -26,7 +27,7 @@ final class Crowd implements AutoCloseable {
     private final List<SocketChannel> idle = new ArrayList<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /// One thing that such a client does to a connection, until it is thrown out.
+    /// What a client does on a connection until the server closes it.
     private interface Nuisance {
         void bother(Socket socket) throws IOException, InterruptedException;
     }
@@ -56,7 +57,7 @@ final class Crowd implements AutoCloseable {
                     nuisance.bother(socket);
                     while (socket.getInputStream().read() >= 0) {}
                 } catch (IOException e) {
-                    // Thrown out; here it is again.
+                    // Disconnected by the server; reconnect.
                 } catch (InterruptedException e) {
                     return;
                 }
@@ -77,14 +78,14 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /// Many requests at once, whose answers fill every buffer on the way.
+    /// Pipelines requests whose responses fill all socket buffers.
     private static void readNothing(Socket socket) throws IOException, InterruptedException {
         socket.setReceiveBufferSize(4096);
         say(socket, "GET /metrics HTTP/1.1\r\nHost: load\r\n\r\n".repeat(1000));
         Thread.sleep(60_000);
     }
 
-    /// How many of the idle connections the member has left alone.
+    /// Returns the number of idle connections that the member has not closed.
     long stillOpen() throws IOException {
         long open = 0;
         for (SocketChannel channel : idle) {
@@ -106,6 +107,6 @@ final class Crowd implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "%,d idle connections and %d that misbehave".formatted(idle.size(), 3 * EACH + EACH / 10);
+        return "%,d idle connections and %d misbehaving clients".formatted(idle.size(), 3 * EACH + EACH / 10);
     }
 }

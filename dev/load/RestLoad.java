@@ -15,10 +15,11 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/// Asks a member for `GET /primary`: first as often as it can over 64 connections, then 2,000 times a second while a crowd
-/// of bad clients is there.
+/// Sends `GET /primary` to a member over 64 connections: at the highest rate, then 2,000 times per
+/// second, without and with misbehaving clients.
 ///
-/// The second figure counts from the moment at which a request was due, not from when a connection was free for it.
+/// At the fixed rate, latency is measured from when a request was due, not from when a connection
+/// became free.
 public final class RestLoad {
 
     private static final int CONNECTIONS = 64;
@@ -36,17 +37,18 @@ public final class RestLoad {
         this.seconds = seconds;
     }
 
-    /// @param args the member's port on this machine, its agent's process id, seconds for each figure, idle connections
+    /// @param args the member's local REST API port, its agent's PID, seconds per measurement,
+    ///   number of idle connections
     public static void main(String[] args) throws Exception {
         RestLoad load =
                 new RestLoad(
                         new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0])),
                         ProcessHandle.of(Long.parseLong(args[1])).orElseThrow(),
                         Long.parseLong(args[2]));
-        load.tell("as many as possible", 0);
-        load.tell(PER_SECOND + " a second", PER_SECOND);
+        load.tell("highest rate", 0);
+        load.tell(PER_SECOND + " per second", PER_SECOND);
         try (Crowd crowd = new Crowd(load.member, Integer.parseInt(args[3]))) {
-            load.tell(PER_SECOND + " a second, beside " + crowd, PER_SECOND);
+            load.tell(PER_SECOND + " per second, beside " + crowd, PER_SECOND);
             System.out.printf("  %,d of the idle connections are still open%n", crowd.stillOpen());
         }
     }
@@ -57,8 +59,8 @@ public final class RestLoad {
         Duration before = processorTime();
         Times times = run(seconds, perSecond);
         System.out.printf(
-                "%s:%n  %,d answers a second; half within %.2f ms, 99%% within %.2f ms, 99.9%% within %.2f ms, all within %.1f ms%n"
-                        + "  %.0f µs of the agent's processor time for each%n",
+                "%s:%n  %,d responses per second; 50%% within %.2f ms, 99%% within %.2f ms, 99.9%% within %.2f ms, all within %.1f ms%n"
+                        + "  %.0f µs of agent CPU time per request%n",
                 what,
                 times.count / seconds,
                 times.within(0.5),
@@ -72,7 +74,7 @@ public final class RestLoad {
         return agent.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /// How long answers took.
+    /// Response times.
     private static final class Times {
         private long[] nanos = new long[1 << 16];
         private int count;
@@ -84,14 +86,14 @@ public final class RestLoad {
             nanos[count++] = time;
         }
 
-        /// In milliseconds.
+        /// Returns a quantile in milliseconds.
         double within(double share) {
             Arrays.sort(nanos, 0, count);
             return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)] / 1e6;
         }
     }
 
-    /// A connection with one request on its way at most.
+    /// A connection with at most one request in flight.
     private static final class Client {
         private final SocketChannel channel;
         private final ByteBuffer in = ByteBuffer.allocate(16 * 1024);
@@ -107,7 +109,7 @@ public final class RestLoad {
             channel.write(ByteBuffer.wrap(REQUEST));
         }
 
-        /// True when the answer is complete.
+        /// Returns true when the response is complete.
         boolean read() throws IOException {
             if (channel.read(in) < 0) {
                 throw new IOException("the member closed the connection");
@@ -125,7 +127,7 @@ public final class RestLoad {
         }
     }
 
-    /// @param perSecond how many to ask; 0 for the next as soon as the last was answered
+    /// @param perSecond the request rate; 0 to send each request as soon as a connection is free
     private Times run(long forSeconds, int perSecond) throws IOException {
         Times times = new Times();
         List<Client> clients = new ArrayList<>();

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What a member's agent takes of the machine so far, with all that it has started but PostgreSQL.
+/// The resource usage of a member's agent and its helper processes, without PostgreSQL.
 ///
-/// @param seconds of processor time
-/// @param megabytes resident now
+/// @param seconds the CPU time so far
+/// @param megabytes the current resident memory
 record AgentCost(double seconds, double megabytes) {
 
     static AgentCost of(Member member) throws IOException {

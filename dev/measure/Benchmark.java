@@ -15,9 +15,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Does the same to clusters of Patroni and of Tamada, and prints one table.
+/// Runs the same scenarios on Patroni and Tamada clusters, and prints a comparison table.
 ///
-/// Started by the script `dev/benchmark`, which explains the options.
+/// Started by the script `dev/benchmark`, which documents the options.
 public final class Benchmark {
 
     private final Screen screen = new Screen(new SystemTime());
@@ -27,9 +27,9 @@ public final class Benchmark {
     private final List<Contender> contenders;
     private final Map<Contender, Trial> running = new LinkedHashMap<>();
 
-    /// What is run, beside the contenders.
+    /// The locations of the software that the benchmark runs.
     ///
-    /// @param watchedMachine runs a command below a stand-in for the kernel's watchdog
+    /// @param watchedMachine runs a command under a simulated kernel watchdog
     record Programs(Path distribution, Path postgres, Path etcd, Path watchedMachine) {}
 
     private interface Part {
@@ -42,9 +42,9 @@ public final class Benchmark {
         this.contenders = contenders;
     }
 
-    /// @param arguments folder, Tamada's distribution, Patroni's programs, PostgreSQL's, etcd, the
-    ///   watched machine, the report's file; then `runs=`, `settle=` and `idle=` (seconds), `with=`
-    ///   (contenders), `parts=`, and `fact=` for the lines at the top of the report
+    /// @param arguments working directory, Tamada distribution, Patroni and PostgreSQL binary
+    ///   directories, etcd, `watched-machine`, report file; then `runs=`, `settle=` and `idle=`
+    ///   (seconds), `with=` (contenders), `parts=`, and `fact=` for the report's header lines
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path distribution = Path.of(arguments[1]);
@@ -111,12 +111,12 @@ public final class Benchmark {
                 .toList();
     }
 
-    /// The build's cache of classes is that of a member with the embedded DCS. Those on etcd get
-    /// theirs as users do: by a first run.
+    /// The build's class cache is recorded with the embedded DCS. Members on etcd get theirs from a
+    /// first run, as in production.
     private void fillStartCache() throws IOException {
         for (Contender contender : contenders) {
             if (!contender.isEmbedded() && !contender.software().isPatroni()) {
-                screen.title("a first run leaves its classes in TAMADA_START_CACHE");
+                screen.title("recording the class cache in TAMADA_START_CACHE");
                 try (LonePrimary first =
                         new LonePrimary(contender, folder.resolve("first"), programs, false)) {
                     first.start(screen);
@@ -203,7 +203,7 @@ public final class Benchmark {
         stopAll();
     }
 
-    /// A failure ends this cluster's run, and none of the others'.
+    /// A failure stops only this contender's cluster.
     private void play(Contender contender, Part part) throws InterruptedException {
         Trial trial = running.get(contender);
         if (trial == null) {
@@ -223,12 +223,13 @@ public final class Benchmark {
         screen.say("FAILED: " + problem);
     }
 
-    /// All at once: what each takes is told apart, and they take little.
+    /// Measures all clusters concurrently: usage is counted per process, and idle clusters use few
+    /// resources.
     private void idle(int settleSeconds, int seconds) throws IOException, InterruptedException {
         screen.title(
-                "all are left alone for "
+                "idle clusters: settling for "
                         + settleSeconds
-                        + " s, then watched for "
+                        + " s, then measuring for "
                         + seconds
                         + " s");
         Thread.sleep(settleSeconds * 1000L);

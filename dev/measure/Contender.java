@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// One of those that are compared, and what was measured of it.
+/// One configuration in the comparison, and its results.
 final class Contender {
 
     private final String title;
@@ -19,7 +19,7 @@ final class Contender {
     private final Host host;
     private final Map<Measure, List<Double>> results = new EnumMap<>(Measure.class);
 
-    /// @param embedded whether the store is the embedded one; then no faults are made
+    /// @param embedded whether it uses the embedded DCS; then no faults are injected
     /// @param host where its members run
     Contender(String title, Software software, Timings timings, boolean embedded, Host host) {
         this.title = title;
@@ -54,7 +54,7 @@ final class Contender {
         System.out.println("   " + title + ": " + what.text() + ": " + what.show(value));
     }
 
-    /// NaN when there is none. Lost rows are added up instead.
+    /// Returns the median, or NaN without results. For [Measure#OTHERS_LOST] it returns the sum.
     double median(Measure what) {
         List<Double> sorted = results.getOrDefault(what, List.of()).stream().sorted().toList();
         int middle = sorted.size() / 2;
@@ -68,7 +68,7 @@ final class Contender {
                         : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
     }
 
-    /// The median, and in brackets from where to where the values go when there are several.
+    /// Formats the median, with the range in parentheses if the values differ.
     String cell(Measure what) {
         List<Double> values = results.getOrDefault(what, List.of());
         if (values.isEmpty()) {

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A cluster of one member that is written to, with an etcd server of its own. Nobody takes its
-/// lease, so the expiry can be seen.
+/// A one-member cluster with a writing client and its own etcd server. No other member acquires the
+/// lease, so its expiry can be observed.
 final class LonePrimary implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -28,7 +28,7 @@ final class LonePrimary implements AutoCloseable {
     private final NodeWriter writer;
     private final Thread atExit = new Thread(this::kill);
 
-    /// A server that is reached by this way alone.
+    /// An etcd server that is reachable only through the proxy.
     private record Behind(TcpProxy way, EtcdStore etcd) implements Dcs {
         @Override
         public String section(int member, Path folder) {
@@ -46,7 +46,7 @@ final class LonePrimary implements AutoCloseable {
         }
     }
 
-    /// @param watched with a watchdog in the place of the lease guard
+    /// @param watched whether to use a watchdog instead of the lease guard
     LonePrimary(Contender contender, Path folder, Benchmark.Programs programs, boolean watched)
             throws IOException {
         this.watched = watched;
@@ -61,7 +61,7 @@ final class LonePrimary implements AutoCloseable {
                 watched
                         ? contender.host().below(programs.watchedMachine().toString(), device)
                         : contender.host();
-        // The standard margin, unless it leaves too little of a short lease.
+        // The default safety margin, reduced for a short lease.
         String watchdog =
                 "watchdog: {mode: required, device: %s, safety_margin: %d}\nlease_guard: off\n"
                         .formatted(device, Math.min(5, contender.timings().ttl() / 5));
@@ -78,10 +78,10 @@ final class LonePrimary implements AutoCloseable {
 
     void start(Screen screen) throws IOException {
         etcd.start();
-        screen.await("the store answers", PATIENCE, () -> etcd.requests().isPresent());
+        screen.await("etcd responds", PATIENCE, () -> etcd.requests().isPresent());
         cluster.start();
         screen.await(
-                "it leads and is written to",
+                "the primary accepts writes",
                 PATIENCE,
                 () -> writer.count() > 0 && cluster.primary().isPresent());
     }

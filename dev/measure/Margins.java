@@ -7,23 +7,23 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// How long before the store lets its lease expire a primary acknowledges its last write, by who
-/// has to stop it.
+/// Measures how long before its lease expires in the DCS a primary acknowledges its last write, for
+/// each fencing mechanism.
 final class Margins {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
-    /// Who still acknowledges so long after the expiry is stopped by nothing.
+    /// A primary that still acknowledges writes this long after the expiry counts as unfenced.
     private static final Duration UNFENCED = Duration.ofSeconds(2);
 
     private Margins() {}
 
-    /// Three primaries side by side, since each has to wait for a whole lease.
+    /// Runs three primaries concurrently, because each must wait for a whole lease.
     ///
-    /// @param stem how the names of their folders begin
+    /// @param stem the common prefix of their directories
     static void measure(Contender contender, Path stem, Benchmark.Programs programs, Screen screen)
             throws IOException, InterruptedException {
-        screen.title(contender.title() + ": margins of fencing");
+        screen.title(contender.title() + ": fencing margins");
         try (LonePrimary engine =
                         new LonePrimary(contender, Path.of(stem + "-engine"), programs, false);
                 LonePrimary guard =
@@ -41,7 +41,7 @@ final class Margins {
             for (LonePrimary primary : all.values()) {
                 primary.start(screen);
             }
-            // Each has taken an ordinary turn by then.
+            // Lets each agent complete a regular HA cycle.
             Thread.sleep(Duration.ofSeconds(contender.timings().loopWait() + 1L));
             engine.cutFromStore();
             guard.freezeAgent();
@@ -60,7 +60,7 @@ final class Margins {
 
     /// Waits until all leases have expired.
     ///
-    /// @return when each was last known to be held, so that no margin is told longer than it is
+    /// @return when each lease was last known to be held, so that no margin is overstated
     private static Map<Measure, Long> lastHeld(Map<Measure, LonePrimary> all, Duration atMost)
             throws IOException, InterruptedException {
         Map<Measure, Long> held = new EnumMap<>(Measure.class);

@@ -69,8 +69,8 @@ enum Measure {
         return text;
     }
 
-    /// A value with its unit, as exact as makes sense. A margin is infinite where nothing stops the
-    /// server.
+    /// Formats a value with its unit and a suitable precision. A margin is infinite if nothing
+    /// stops the server.
     String show(double value) {
         if (Double.isInfinite(value)) {
             return "unfenced";

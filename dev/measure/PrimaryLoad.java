@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// Asks a member for `GET /primary` as often as it can over 64 connections. A server that closes
-/// its connections after each answer gets new ones, and the time they take counts.
+/// Sends `GET /primary` to a member at the highest rate over 64 connections. If the server closes a
+/// connection after each response, the time to reconnect counts as latency.
 final class PrimaryLoad {
 
     private static final int CONNECTIONS = 64;
@@ -23,7 +23,7 @@ final class PrimaryLoad {
     private int answers;
     private int failures;
 
-    /// @param slowestMillis 99 % were answered within
+    /// @param slowestMillis the 99th percentile latency
     record Result(double perSecond, double slowestMillis, int failures) {}
 
     private PrimaryLoad(InetSocketAddress member) {
@@ -67,7 +67,7 @@ final class PrimaryLoad {
         nanos[answers++] = took;
     }
 
-    /// One connection after the other, with one request on its way.
+    /// A client with one request in flight. It reconnects when its connection closes.
     private final class Client {
         private final Selector selector;
         private final ByteBuffer in = ByteBuffer.allocate(16 * 1024);
@@ -124,7 +124,7 @@ final class PrimaryLoad {
                                                                     length + 16,
                                                                     text.indexOf('\r', length)))));
             if (ended && body < 4) {
-                throw new IOException("no answer");
+                throw new IOException("no response");
             }
             if (!complete) {
                 return;

@@ -22,17 +22,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// One cluster of a contender: it starts, idles, answers, and has the same done to it as all
-/// others.
+/// One cluster of a contender, and the scenarios that run on it.
 final class Trial implements AutoCloseable {
 
     private static final int SIZE = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /// A new primary that has accepted writes for so long is there to stay.
+    /// A new primary counts as stable once it has accepted writes for this long.
     private static final Duration SETTLED = Duration.ofMillis(500);
 
-    /// A frozen agent wakes up so long after another member has taken over.
+    /// How long frozen processes stay frozen after another member has taken over.
     private static final Duration FROZEN_ON = Duration.ofSeconds(5);
 
     private static final Duration STORE_GONE = Duration.ofSeconds(40);
@@ -52,7 +51,7 @@ final class Trial implements AutoCloseable {
     private List<NodeWriter> writers = List.of();
     private int writersMade;
 
-    /// Something that is done to the cluster, or undone.
+    /// Injects or reverts a fault.
     private interface Event {
         void happen() throws IOException, InterruptedException;
     }
@@ -126,9 +125,9 @@ final class Trial implements AutoCloseable {
         return cluster.streaming() == SIZE - 1;
     }
 
-    /// What was used until a moment.
+    /// The resource usage up to a point in time.
     ///
-    /// @param requests to the DCS
+    /// @param requests the number of DCS requests
     record Usage(long nanos, Map<Member, AgentCost> agents, Optional<Long> requests) {}
 
     Usage usage() throws IOException {
@@ -159,7 +158,7 @@ final class Trial implements AutoCloseable {
     }
 
     void ask() throws IOException, InterruptedException {
-        screen.title(contender.title() + ": questions");
+        screen.title(contender.title() + ": requests");
         String address = primary().restAddress();
         // The first run warms up.
         PrimaryLoad.of(address, REST_SECONDS);
@@ -170,7 +169,7 @@ final class Trial implements AutoCloseable {
             screen.say(load.failures() + " requests failed");
         }
         cluster.ctl("list");
-        screen.await("what the first list leaves behind is ready", TIMEOUT, this::isListPrepared);
+        screen.await("the class cache of list is ready", TIMEOUT, this::isListPrepared);
         for (int i = 0; i < LISTS; i++) {
             long began = System.nanoTime();
             cluster.ctl("list");
@@ -178,7 +177,7 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    /// Tamada's tool makes a cache of its classes in the background.
+    /// `tamadactl` creates its class cache in the background.
     private boolean isListPrepared() {
         Path libraries = contender.software().ctl().resolveSibling("../lib").normalize();
         if (!Files.isDirectory(libraries)) {
@@ -193,7 +192,7 @@ final class Trial implements AutoCloseable {
 
     // ---- faults
 
-    /// What ends without waiting for a lease.
+    /// Runs the scenarios that recover without waiting for the lease to expire.
     void recover() throws IOException, InterruptedException, SQLException {
         startWriting("recovery");
         int missing = 0;
@@ -209,7 +208,7 @@ final class Trial implements AutoCloseable {
         stopWriting();
     }
 
-    /// What waits for a lease to expire.
+    /// Runs the scenarios that wait for the lease to expire.
     void failOver() throws IOException, InterruptedException, SQLException {
         startWriting("failover");
         Member lostHost = primary();
@@ -295,9 +294,9 @@ final class Trial implements AutoCloseable {
         contender.measured(Measure.SWITCHOVER_SETTLED, seconds(System.nanoTime() - from));
     }
 
-    /// Until a while after another has taken over.
+    /// Freezes the processes until shortly after another member has taken over.
     ///
-    /// @return how many acknowledged rows are lost
+    /// @return the number of acknowledged rows that were lost
     private int freeze(Measure measure, List<ProcessHandle> processes)
             throws IOException, InterruptedException, SQLException {
         return gap(
@@ -313,19 +312,19 @@ final class Trial implements AutoCloseable {
         startWriting("DCS outage");
         String mode = contender.software().isPatroni() ? "true" : "quorum";
         cluster.ctl("edit-config", "--set", "failsafe_mode=" + mode, "--force", "--quiet");
-        // A turn to see it, one to publish who has to consent, one to see that.
+        // Three HA cycles: to read the setting, to publish the failsafe key, and to read that key.
         Thread.sleep(Duration.ofSeconds(3L * contender.timings().loopWait()));
         List<ProcessHandle> store = server.flatMap(EtcdStore::process).stream().toList();
         long from = System.nanoTime();
         Injector.signal("STOP", store);
         Thread.sleep(STORE_GONE);
         Injector.signal("CONT", store);
-        // The way back to a lease belongs to it.
+        // The measurement includes the time to reacquire the lease.
         long back =
                 System.nanoTime()
                         + Duration.ofSeconds(contender.timings().loopWait() + 2L).toNanos();
         screen.await(
-                "writes go on",
+                "writes resume",
                 TIMEOUT,
                 () -> System.nanoTime() - back > 0 && isAcknowledgedSince(back));
         contender.measured(Measure.STORE_GONE, seconds(longestGapSince(from)));
@@ -336,7 +335,7 @@ final class Trial implements AutoCloseable {
         return times[times.length - 1] - nanos > 0;
     }
 
-    /// PostgreSQL runs on, and clients that ask a member's agent for the primary don't find it.
+    /// PostgreSQL keeps running, but clients that rely on health checks cannot find the primary.
     private void restartAgent() throws IOException {
         Member member = primary();
         ProcessHandle agent =
@@ -347,7 +346,7 @@ final class Trial implements AutoCloseable {
         member.start();
         screen.await("a primary is known again", TIMEOUT, () -> cluster.primary().isPresent());
         contender.measured(Measure.AGENT_RESTARTED, seconds(System.nanoTime() - from));
-        screen.await("all stream", TIMEOUT, this::isWhole);
+        screen.await("all standbys stream", TIMEOUT, this::isWhole);
     }
 
     /// Through the REST API, so that the start of a command-line tool is not measured. A candidate
@@ -372,25 +371,25 @@ final class Trial implements AutoCloseable {
         member.start();
     }
 
-    /// Does something, waits until somebody new accepts writes, undoes it, and waits until all
+    /// Injects a fault, waits until writes resume, reverts the fault, and waits until all standbys
     /// stream.
     ///
-    /// @return how many acknowledged rows are lost
+    /// @return the number of acknowledged rows that were lost
     private int gap(Measure measure, Event event, Event undo)
             throws IOException, InterruptedException, SQLException {
         long from = System.nanoTime();
         event.happen();
-        screen.await("writes go on", TIMEOUT, () -> isAcceptedSince(from));
+        screen.await("writes resume", TIMEOUT, () -> isAcceptedSince(from));
         contender.measured(measure, seconds(longestGapSince(from)));
         undo.happen();
-        screen.await("all stream", TIMEOUT, this::isWhole);
+        screen.await("all standbys stream", TIMEOUT, this::isWhole);
         Set<Long> missing = Acknowledged.missing(writers, cluster);
         missing.removeAll(lost);
         lost.addAll(missing);
         return missing.size();
     }
 
-    /// Whether a server accepts writes that began to do so after a moment.
+    /// Whether a server became writable after the given time and has stayed writable.
     private boolean isAcceptedSince(long nanos) {
         long now = System.nanoTime();
         return writers.stream()

@@ -12,6 +12,6 @@ module io.tamada.testkit {
     exports io.tamada.testkit;
     exports io.tamada.testkit.server;
 
-    // JUnit reaches the tests that others inherit.
+    // Lets JUnit run the contract tests that other modules inherit.
     opens io.tamada.testkit;
 }

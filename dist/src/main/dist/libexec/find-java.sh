@@ -1,6 +1,7 @@
-# Finds Java 25 or later; sourced by the launchers and by the scripts of the source tree. POSIX shell, no process is started.
+# Finds Java 25 or later without starting a JVM. Sourced by the launchers and by the scripts of the source tree. POSIX shell.
 
-# java_major HOME: sets `java_version` to the version of the Java in HOME and `major` to its feature release; fails when there is none.
+# java_major HOME: sets `java_version` to the version of the Java in HOME and `major` to its feature release. Fails if there is
+# none.
 java_major() {
     [ -r "$1/release" ] || return 1
     while IFS='=' read -r key value; do
@@ -15,8 +16,8 @@ java_major() {
     return 1
 }
 
-# find_java PROGRAM: sets `java_home` to the first Java 25 or later that has bin/PROGRAM: in JAVA_HOME, in a distribution that
-# brings its own, in /usr/lib/jvm, on the PATH.
+# find_java PROGRAM: sets `java_home` to the first Java 25 or later that has bin/PROGRAM. Searches JAVA_HOME, the bundled runtime,
+# /usr/lib/jvm and the PATH, in that order.
 find_java() {
     on_path=$(command -v "$1" 2>/dev/null) && on_path=$(readlink -f "$on_path") && on_path=${on_path%/bin/"$1"}
     for java_home in "${JAVA_HOME:-}" "${tamada_home:-}/runtime" /usr/lib/jvm/* "$on_path"; do

@@ -2,9 +2,9 @@
 
 . "$tamada_home/libexec/find-java.sh"
 cache=
-# Where a run writes its classes when it ends. In the environment when a launcher calls itself.
+# The file to which the JVM writes a class cache when it exits. Passed in the environment when a launcher calls itself.
 tamada_cache_output=${tamada_cache_output:-}
-# Set by the programs in compat/, which answer with the version of Patroni.
+# Set by the programs in compat/, which report a Patroni version.
 compat=${tamada_compat:-}
 unset tamada_compat
 for jar in "$tamada_home"/lib/tamada-ha-core-*.jar; do
@@ -12,8 +12,8 @@ for jar in "$tamada_home"/lib/tamada-ha-core-*.jar; do
     release=${release%.jar}
 done
 
-# fits CACHE: whether it is there and was made for these libraries. Java before 25.0.4 doesn't look whether they have changed since
-# (JDK-8377932) and would run the old classes: hence the release in its name, and nothing in lib/ may be newer.
+# fits CACHE: whether the class cache exists and matches the libraries. Java before 25.0.4 does not detect changed jars
+# (JDK-8377932) and would run the old classes. The file name therefore contains the release, and no jar in lib/ may be newer.
 fits() {
     [ -r "$1" ] || return 1
     for jar in "$tamada_home"/lib/*.jar; do
@@ -21,7 +21,7 @@ fits() {
     done
 }
 
-# speak_utf8: in the C locale, as cron leaves it, Java replaces non-ASCII characters in paths, arguments and variables with question marks, and
+# speak_utf8: in the C locale, which cron uses, Java replaces non-ASCII characters in paths, arguments and variables with question marks, and
 # initdb creates databases without an encoding. Python switches to UTF-8 for Patroni (PEP 538 and 540). An explicit LC_ALL=C is replaced for the
 # JVM only: `given_locale` tells the agent what to pass on to its children.
 speak_utf8() {
@@ -36,15 +36,19 @@ speak_utf8() {
     fi
 }
 
-# launch MAIN_CLASS HEAP ARGUMENT...: becomes the JVM, so that the process id stays the launcher's.
-# The flags keep the footprint small; TAMADA_JAVA_OPTS, split at blanks, comes last and wins. `cache`, or else lib/tamada-RELEASE.aot,
-# which a run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes when it ends, holds classes ready for use; another JVM ignores it.
-# A virtual thread that waits for a class to be initialised keeps its carrier; with one for each of few cores all could be
-# kept at once, and nothing would run again. Hence more of them.
-# One arena of the C library instead of up to eight per processor, and a heap that shrinks, spare 9 of 106 MB in an agent on etcd; what the
-# C library has free it gives back once a minute (glibc does; others are no matter for a warning). The cache lies where it was made for,
-# so that agents share it instead of each having 16 MB of it rewritten for another address. Little room for young objects, and no profiles of
-# methods in the cache, spare 3 MB more.
+# launch MAIN_CLASS HEAP ARGUMENT...: replaces the launcher with the JVM, which keeps the PID.
+# The options keep memory use low. TAMADA_JAVA_OPTS is split at spaces and overrides them.
+#
+# The class cache is `cache`, by default lib/tamada-RELEASE.aot. A run with TAMADA_JAVA_OPTS=-XX:AOTCacheOutput=FILE writes one
+# when it exits. A different JVM ignores it.
+#
+# A virtual thread that waits for class initialization pins its carrier thread. With one carrier per core, a small host could have
+# all of them pinned and deadlock, so there are eight.
+#
+# One malloc arena instead of up to eight per CPU, and a heap that shrinks, save 9 of 106 MB in an agent on etcd. Free native
+# memory is returned once a minute (only with glibc; the warning for other C libraries is suppressed). The cache is mapped at its
+# original address, so that agents share it instead of each relocating 16 MB. A small young generation, and no method profiles in
+# the cache, save another 3 MB.
 launch() {
     main=$1 heap=$2
     shift 2
@@ -73,23 +77,22 @@ launch() {
         ${TAMADA_JAVA_OPTS:-} -cp "$tamada_home/lib/*" "$main" "$@"
 }
 
-# become COMMAND...: the command takes this process over. As process 1, which a container without an init starts, it runs as a
-# child instead: somebody has to wait for the processes whose parents have gone, and signals without a handler don't reach
-# process 1.
+# become COMMAND...: replaces this process with the command. As PID 1, in a container without an init, it runs the command as a
+# child instead: PID 1 must reap orphaned processes, and it receives only signals that it handles.
 become() {
     [ $$ = 1 ] || exec "$@"
-    # What a shell starts beside itself reads nothing and ignores INT, unless it is helped: `tamadactl` asks questions.
+    # A background command ignores INT and by default reads from /dev/null. Pass standard input on, because `tamadactl` prompts.
     exec 3<&0
     "$@" <&3 3<&- &
     child=$!
     exec 3<&-
     for signal in HUP QUIT USR1 USR2 ABRT TERM; do
-        # shellcheck disable=SC2064 # the signal's name of now
+        # shellcheck disable=SC2064 # expand the signal name now
         trap "kill -$signal $child 2>/dev/null || true" "$signal"
     done
     # shellcheck disable=SC2064
     trap "kill -TERM $child 2>/dev/null || true" INT
-    # A signal ends the wait, not the child; some shells then have the child's own code ready, others not yet.
+    # A signal interrupts `wait` while the child may still run. Shells differ in which `wait` then returns the child's exit code.
     code=0
     wait "$child" || code=$?
     while kill -0 "$child" 2>/dev/null; do

@@ -1,8 +1,8 @@
 # Sourced by bin/tamada and bin/tamadactl, which have set `self` and `tamada_home`. POSIX shell.
 
-# start_cache ARGUMENT...: sets `cache` to a file that holds the tool's classes ready for use, so that it starts in half the time.
-# Where there is none yet, the first `list` leaves one behind: the same command runs once more, in the background and unseen.
-# It counts for this release of Tamada and of Java, and lies in lib/, or with the user's own caches where lib/ can't be written.
+# start_cache ARGUMENT...: sets `cache` to the class cache of tamadactl, which halves its startup time. If there is none, the
+# first `list` creates it by running the same command again in the background, without output. A cache is valid for one Tamada
+# release and Java version. It is stored in lib/, or in the user's cache directory if lib/ is not writable.
 start_cache() {
     [ -z "$tamada_cache_output" ] && find_java java || return 0
     folder=$tamada_home/lib
@@ -13,8 +13,8 @@ start_cache() {
     ! lists_once "$@" || leave_cache "$@"
 }
 
-# lists_once ARGUMENT...: whether this is a `list` that ends by itself. Nothing else may run twice, and "list" may also be a cluster's name, or
-# stand in a statement: an argument that isn't known for certain means no.
+# lists_once ARGUMENT...: whether the command is `list` without a watch option. No other command may run twice, and "list" can
+# also be a cluster name or part of an SQL statement, so any unknown argument before it means no.
 lists_once() {
     while :; do
         case ${1:-} in
@@ -35,7 +35,7 @@ lists_once() {
 
 leave_cache() {
     making=$cache.making
-    # What was begun long ago was given up.
+    # An attempt that is older than ten minutes was abandoned.
     [ ! -e "$making" ] || find "$making" -maxdepth 0 -mmin +10 -exec rm -rf {} +
     mkdir -p "$folder" 2>/dev/null && mkdir "$making" 2>/dev/null || return 0
     (
@@ -45,8 +45,8 @@ leave_cache() {
     ) </dev/null >/dev/null 2>&1 &
 }
 
-# member_cache ARGUMENT...: the same for an agent, in the folder that TAMADA_START_CACHE names. A run that finds none there which fits writes it
-# when it ends, which takes some seconds more.
+# member_cache ARGUMENT...: selects the agent's class cache in the directory TAMADA_START_CACHE. If there is no valid cache, the
+# agent writes one when it exits, which takes a few more seconds.
 member_cache() {
     folder=${TAMADA_START_CACHE:-}
     case ${TAMADA_JAVA_OPTS:-} in *AOT*) return 0 ;; esac
@@ -55,7 +55,7 @@ member_cache() {
     if fits "$cache"; then
         return 0
     elif [ -w "$folder" ]; then
-        # A run that is refused ends at once, and would leave too little.
+        # With an invalid configuration the agent exits immediately, and would write an incomplete cache.
         "$self" --validate-config "$@" >/dev/null 2>&1 || return 0
         rm -f "$folder"/tamada-*-java-*.aot
         tamada_cache_output=$cache

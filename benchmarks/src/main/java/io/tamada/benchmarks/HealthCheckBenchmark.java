@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// `GET /primary` and its answer, one after the other on one connection of the loopback interface.
+/// Measures sequential `GET /primary` requests on one loopback connection.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -50,7 +50,7 @@ public class HealthCheckBenchmark {
         leader.close();
     }
 
-    /// @return the length of the answer, which has a JSON document as its body
+    /// @return the length of the response, whose body is a JSON document
     @Benchmark
     public int primary() throws IOException {
         client.getOutputStream().write(REQUEST);

@@ -22,7 +22,8 @@ import io.tamada.testkit.Waiter;
 import java.time.Duration;
 import java.util.List;
 
-/// A member that leads, with store and server in memory; the other two only have their keys.
+/// A leader with an in-memory DCS and a simulated PostgreSQL. The other two members exist only as
+/// DCS keys.
 final class LoneLeader implements AutoCloseable {
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -48,7 +49,8 @@ final class LoneLeader implements AutoCloseable {
                         .peers(new NoPeers())
                         .build();
         agent.start();
-        Eventually.await("it leads", () -> agent.status().role() == MemberRole.PRIMARY);
+        Eventually.await(
+                "the member is primary", () -> agent.status().role() == MemberRole.PRIMARY);
     }
 
     private void publish(MemberName name) throws InterruptedException {
@@ -74,12 +76,12 @@ final class LoneLeader implements AutoCloseable {
         return agent;
     }
 
-    /// What the policy was given last.
+    /// Returns the last observation that the policy received.
     Observation seen() {
         return agent.recorded(1).getLast().seen();
     }
 
-    /// All keys of the cluster, as the store has them.
+    /// Returns all DCS keys of the cluster, undecoded.
     List<KeyValueStore.Entry> keys() throws InterruptedException {
         return switch (store.connect(waiter, StoreNetwork.PERFECT)
                 .range(Deadline.after(time, TTL))) {

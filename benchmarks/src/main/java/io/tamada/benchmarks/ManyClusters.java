@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Many clusters of three at rest on one store, in one process: the engine as it is, with simulated
-/// PostgreSQL. Run by `dev/many-clusters`, which looks at the store meanwhile.
+/// Runs many idle three-member clusters on one DCS, in one process, with the production engine and
+/// simulated PostgreSQL. Started by `dev/many-clusters`, which measures the DCS server.
 ///
-/// Says `ready` when all have a leader, and measures until its input ends: how often a leader was
-/// lost, and how long reads take beside all this.
+/// Prints `ready` when every cluster has a leader. It then counts lost leases and measures the read
+/// latency until data arrives on standard input.
 public final class ManyClusters {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -48,14 +48,15 @@ public final class ManyClusters {
     private ManyClusters(String store, String address, int ttl) {
         provider = DcsProviders.visibleTo(ManyClusters.class.getClassLoader()).forSection(store);
         section = ConfigDocument.of(Map.of("host", address, "hosts", List.of(address)));
-        // The proportions of the standard timings.
+        // The proportions of the default timings.
         config =
                 ConfigDocument.of(
                         Map.of("ttl", ttl, "loop_wait", ttl / 3, "retry_timeout", ttl / 3));
         timings = HaTimings.adjusted(ttl, ttl / 3, ttl / 3).timings();
     }
 
-    /// @param args the store's section, its address, how many clusters, their ttl in seconds
+    /// @param args the DCS section name, the DCS address, the number of clusters, the TTL in
+    ///   seconds
     public static void main(String[] args) throws IOException, InterruptedException {
         ManyClusters all = new ManyClusters(args[0], args[1], Integer.parseInt(args[3]));
         all.warmUp();
@@ -73,11 +74,11 @@ public final class ManyClusters {
                 reads.size(),
                 reads.get(reads.size() / 2) / 1e6,
                 reads.get(reads.size() * 99 / 100) / 1e6);
-        // Without waiting for each: the process ends.
+        // Exit without shutting down each agent.
         Runtime.getRuntime().halt(0);
     }
 
-    /// The first call loads the client, which on a busy machine takes longer than a member waits.
+    /// The first call loads the client classes, which can exceed a member's timeout on a busy host.
     private void warmUp() throws InterruptedException {
         try (DistributedConfigStore store = open("none", null)) {
             var _ = store.read(Deadline.after(time, PATIENCE));
@@ -138,7 +139,7 @@ public final class ManyClusters {
                 new DcsProvider.Context(section, "service", scope, member, null, timings, time));
     }
 
-    /// @return what each read took, in nanoseconds
+    /// @return the duration of each read, in nanoseconds
     private List<Long> readUntilInputEnds() throws IOException, InterruptedException {
         List<Long> took = new ArrayList<>();
         try (DistributedConfigStore store = open("c0", null)) {

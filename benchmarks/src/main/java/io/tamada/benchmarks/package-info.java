@@ -1,5 +1,5 @@
-/// What single steps take. One member in memory leads a cluster of three; each benchmark measures
-/// one thing that it does again and again.
+/// Microbenchmarks. Each measures one frequent operation of an in-memory member that leads a
+/// three-member cluster.
 @NullMarked
 package io.tamada.benchmarks;
 

@@ -27,7 +27,7 @@ public final class Certificates {
     private static final String CIPHER = "PBEWithHmacSHA256AndAES_256";
     private static final byte[] PBES2 = HexFormat.of().parseHex("06092a864886f70d01050d");
 
-    /// What stands before the RSA key proper in its PKCS#8 form.
+    /// The length of the PKCS#8 header that precedes the RSA key.
     private static final int RSA_HEADER_BYTES = 26;
 
     private static final int KEYTOOL_SECONDS = 60;

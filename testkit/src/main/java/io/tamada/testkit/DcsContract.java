@@ -100,12 +100,12 @@ public abstract class DcsContract {
         return Objects.requireNonNull(made);
     }
 
-    /// For leases and sessions that are to run out.
+    /// The TTL of leases and sessions that are meant to expire.
     private Duration brief() {
         return harness().ttl();
     }
 
-    /// For those that are to be kept: none runs out while a busy machine stands still.
+    /// The TTL of those that must not expire, even if a busy host stalls.
     private Duration lasting() {
         return brief().multipliedBy(10);
     }
@@ -219,8 +219,8 @@ public abstract class DcsContract {
                         .build());
     }
 
-    /// Lets time go by until the condition holds: some stores end a session at twice its ttl, or a
-    /// little later.
+    /// Lets time pass until the condition holds. Some backends expire a session at twice its TTL,
+    /// or slightly later.
     private void passUntil(String what, Callable<Boolean> condition) throws Exception {
         for (int i = 0; i < 80; i++) {
             if (condition.call()) {
@@ -691,7 +691,7 @@ public abstract class DcsContract {
                     });
         }
 
-        /// Subscribes, and returns when changes are heard: a new subscription may need a moment.
+        /// Subscribes, and waits until changes are reported: a new subscription may lag.
         private Subscription listen(DistributedConfigStore store, Queue<Hint> heard) {
             Subscription watch = store.watch(heard::add);
             AtomicLong changes = new AtomicLong();
@@ -795,7 +795,7 @@ public abstract class DcsContract {
             closed.close();
             closed.close();
             Queue<Hint> heard = new ConcurrentLinkedQueue<>();
-            // Comes after whatever was on its way when the other was closed.
+            // This hint follows any that were in flight when the first subscription was closed.
             listen(other, heard);
             hints.clear();
             granted(acquire(store, A));

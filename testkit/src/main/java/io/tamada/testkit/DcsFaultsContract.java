@@ -223,7 +223,8 @@ public abstract class DcsFaultsContract {
             assertThat(acquire(other, B, LONG, shortly())).isInstanceOf(LeaseResult.Unknown.class);
         }
         server.freeze(false);
-        // What arrives late can prolong the lease, or take it for the other, but not for ever.
+        // Delayed requests can renew the lease or acquire it for the other member, but only
+        // briefly.
         Eventually.await(
                 "the other member is the leader",
                 () -> acquire(other, B, LONG, soon()) instanceof LeaseResult.Granted);
@@ -286,7 +287,7 @@ public abstract class DcsFaultsContract {
         assertThat(leader.renews(soon())).isTrue();
         assertThat(leader.reads(soon())).isTrue();
         proxy.halfOpen();
-        // A write is not repeated, but a read is, and then there is another connection for writes.
+        // A write is not retried. A read is, and later writes use its new connection.
         assertThat(leader.writes(within(Duration.ofSeconds(2)))).isFalse();
         assertThat(leader.reads(soon())).isTrue();
         assertThat(leader.writes(soon())).isTrue();
@@ -336,7 +337,7 @@ public abstract class DcsFaultsContract {
         Eventually.await("no threads are left over", () -> threads() <= threads + 2);
     }
 
-    /// Those that carry virtual threads come as they are needed, and don't count.
+    /// Counts the threads, except the carriers of virtual threads, which are created on demand.
     private static long threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)

@@ -27,7 +27,7 @@ public abstract class DcsServerContract extends DcsContract {
 
     private static final Map<Class<?>, Shared> SHARED = new ConcurrentHashMap<>();
 
-    /// What the tests of one class have in common.
+    /// The state that the tests of one class share.
     private static final class Shared {
         private final Path folder;
         private @Nullable ServerProcess server;

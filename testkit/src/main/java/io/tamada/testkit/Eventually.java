@@ -16,10 +16,10 @@ public final class Eventually {
     private static final double PATIENCE =
             Double.parseDouble(System.getProperty("tamada.test.patience", "1"));
 
-    /// What only holds for a moment is not to be missed.
+    /// The longest polling interval of [#holdsFor]; short, so that a brief violation is not missed.
     private static final long STEP_MAX_MILLIS = 50;
 
-    /// A look costs a busy machine time that it needs for what is waited for.
+    /// The longest polling interval of a wait. Polling takes CPU time from the awaited work.
     private static final long LATE_STEP_MAX_MILLIS = 200;
 
     private Eventually() {}
@@ -94,7 +94,7 @@ public final class Eventually {
                 throw new AssertionError("timed out waiting until " + what, problem);
             }
             try {
-                // The longer it takes, the less does another moment matter.
+                // The polling interval grows with the time waited.
                 long waited = (System.nanoTime() - begun) / 1_000_000;
                 Thread.sleep(Math.clamp(waited / 4, 1, stepMaxMillis));
             } catch (InterruptedException e) {

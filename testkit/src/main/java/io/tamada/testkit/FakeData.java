@@ -5,7 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import org.jspecify.annotations.Nullable;
 
-/// The data directory of a simulated server. Everything happens with the world's lock held.
+/// The data directory of a simulated server. Guarded by the [FakeReplication] lock.
 final class FakeData {
 
     /// The size of a checkpoint record.
@@ -18,7 +18,7 @@ final class FakeData {
     boolean rewindable = true;
     ControlData.State state = ControlData.State.SHUT_DOWN;
 
-    /// Why no server can start on it; null when one can.
+    /// The reason why a server cannot start on it; null if one can.
     @Nullable String broken;
 
     private Lsn checkpoint;
@@ -32,7 +32,7 @@ final class FakeData {
         this.checkpointBranch = wal.branch();
     }
 
-    /// A copy of a running server's data, as base backups and rewinds make it.
+    /// Copies a running server's data, as a base backup or a rewind does.
     static FakeData copyOf(FakeData source) {
         FakeData copy = new FakeData(source.systemId, source.wal);
         copy.rewindable = source.rewindable;
@@ -40,13 +40,13 @@ final class FakeData {
         return copy;
     }
 
-    /// The server's checkpoint on its present timeline is done.
+    /// Completes a checkpoint on the current timeline.
     void checkpoint() {
         checkpoint = wal.end();
         checkpointBranch = wal.branch();
     }
 
-    /// A primary's clean end: the checkpoint is the last record of its log.
+    /// Shuts a primary down cleanly: the checkpoint is the last WAL record.
     void shutDownAsPrimary() {
         checkpoint();
         wal = wal.grown(CHECKPOINT_BYTES);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What one look at a simulated server finds. With the world's lock held.
+/// Builds the observed state of a simulated server. Needs the [FakeReplication] lock.
 final class FakeLook {
 
     private static final int VERSION = 150010;

@@ -49,7 +49,7 @@ public final class FakePostgres implements PostgresControl {
         return new FakePostgres(world, server, waiter, work);
     }
 
-    // What the engine uses.
+    // Operations for the engine.
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
@@ -138,7 +138,7 @@ public final class FakePostgres implements PostgresControl {
         return answer;
     }
 
-    /// Null when there is nobody to answer.
+    /// Returns null if the source does not respond.
     private @Nullable Divergence compared(@Nullable FakeServer source) {
         if (source == null || server.data == null) {
             return new Divergence.Undecided("the source or the local data does not exist");
@@ -179,7 +179,7 @@ public final class FakePostgres implements PostgresControl {
 
     @Override
     public Subscription onChange(Runnable wakeUp) {
-        // Wrapped, so that two subscriptions of one action are two.
+        // Wrapped, so that two subscriptions of the same action stay distinct.
         Runnable listener = () -> wakeUp.run();
         server.listeners.add(listener);
         Subscription subscription = () -> server.listeners.remove(listener);
@@ -193,7 +193,7 @@ public final class FakePostgres implements PostgresControl {
         subscriptions.clear();
     }
 
-    // What happens to servers.
+    // Setup, client activity and faults.
 
     public MemberName name() {
         return server.name();
@@ -279,7 +279,7 @@ public final class FakePostgres implements PostgresControl {
         });
     }
 
-    // What an oracle asks.
+    // Queries for invariant checks.
 
     /// True when a client could commit right now.
     public boolean isWritable() {

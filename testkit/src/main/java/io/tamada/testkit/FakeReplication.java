@@ -142,7 +142,7 @@ public final class FakeReplication {
         return result;
     }
 
-    // What follows is for servers and streams, with this world's lock held.
+    // The remaining methods are for servers and streams, which hold this object's lock.
 
     long now() {
         return now;
@@ -180,7 +180,7 @@ public final class FakeReplication {
         return reachable.test(a.name(), b.name()) && reachable.test(b.name(), a.name());
     }
 
-    /// The server behind an upstream; a remote one is found by its host name.
+    /// Returns the server of an upstream. A remote upstream is found by its host name.
     @Nullable FakeServer find(Upstream upstream) {
         return switch (upstream) {
             case Upstream.None() -> null;

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated server: its data, its process, its connections. Everything happens with the world's
-/// lock held.
+/// The data, process and connections of a simulated server. Guarded by the [FakeReplication] lock.
 final class FakeServer {
 
     enum Stage {
@@ -53,8 +52,8 @@ final class FakeServer {
     long startedNanos;
     long deafSince;
 
-    /// Grows whenever a process starts or ends, so that what was meant for an earlier one is
-    /// recognised.
+    /// Incremented whenever the process starts or exits, so that events scheduled for an earlier
+    /// process are ignored.
     long epoch;
 
     FakeServer(FakeReplication world, MemberName name) {
@@ -144,7 +143,7 @@ final class FakeServer {
         }
     }
 
-    /// Clients are sent away, the last record is written.
+    /// Disconnects the clients and, on a primary, writes the shutdown checkpoint.
     void beginStop() {
         boolean wasPrimary = isPrimary();
         stage = Stage.STOPPING;
@@ -156,7 +155,7 @@ final class FakeServer {
         }
     }
 
-    /// Every standby that is connected has all of the log.
+    /// Whether every connected standby has flushed all WAL.
     boolean mayEnd() {
         return senders.stream().noneMatch(s -> s.flushed().isBefore(wal().end()));
     }
@@ -168,7 +167,7 @@ final class FakeServer {
         ended();
     }
 
-    /// The process is gone, whatever it was doing.
+    /// Records that the process has exited, from any stage.
     void ended() {
         epoch++;
         stage = Stage.DOWN;
@@ -179,7 +178,7 @@ final class FakeServer {
         List.copyOf(senders).forEach(FakeStream::processEnded);
     }
 
-    /// It died, and nobody asked it to.
+    /// Ends the process unexpectedly.
     void crash() {
         if (stage != Stage.DOWN) {
             crashed = true;

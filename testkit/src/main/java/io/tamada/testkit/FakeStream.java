@@ -2,7 +2,7 @@ package io.tamada.testkit;
 
 import io.tamada.ha.model.Lsn;
 
-/// A streaming replication connection. Everything happens with the world's lock held.
+/// A streaming replication connection. Guarded by the [FakeReplication] lock.
 final class FakeStream {
 
     private final FakeReplication world;
@@ -31,17 +31,17 @@ final class FakeStream {
         return standby;
     }
 
-    /// What the standby has confirmed.
+    /// The LSN that the standby has confirmed as flushed.
     Lsn flushed() {
         return flushed;
     }
 
-    /// Where the source stood when it last spoke.
+    /// The end of the source's WAL, as of its last message.
     Lsn sourceEnd() {
         return sourceEnd;
     }
 
-    /// Sends what the source has now.
+    /// Sends the source's current WAL.
     void deliver() {
         Wal sent = upstream.wal();
         world.after(world.delay(), () -> arrive(sent));
@@ -94,8 +94,8 @@ final class FakeStream {
         return open && world.linked(upstream, standby) && upstream.serves() && standby.isAwake();
     }
 
-    /// One side's process ended: the other sees it at once if the network lets it, else when it has
-    /// waited long enough.
+    /// Handles the exit of one side. The other side notices immediately if the network is up, and
+    /// otherwise after the replication timeout.
     void processEnded() {
         if (world.linked(upstream, standby)) {
             close();

@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The long tasks of a simulated server: what each does when, and what becomes of it when the world
-/// changes meanwhile.
+/// The long tasks of a simulated server: their steps, and their outcome if the state changes while
+/// they run.
 ///
-/// Between two steps the world's lock is free, so that a crash, a fence or another server can come
-/// in between.
+/// The [FakeReplication] lock is released between steps, so a crash, fencing or another server can
+/// intervene.
 final class FakeTasks {
 
     private static final Duration CHECKPOINT = Duration.ofMillis(200);
@@ -252,7 +252,7 @@ final class FakeTasks {
         if (look(() -> source(upstream) == null)) {
             return failed("the source of the rewind is unreachable");
         }
-        // From here on the directory is neither what it was nor what it will be.
+        // The data directory is inconsistent until the rewind completes.
         world.perform(() -> server.dataThere().broken = "a rewind was started but not finished");
         pause(course.takes());
         return world.perform(() -> {
@@ -296,7 +296,7 @@ final class FakeTasks {
         });
     }
 
-    /// The server to copy from, while it runs and can be reached.
+    /// Returns the server to copy from, or null if it is down or unreachable.
     private @Nullable FakeServer source(Upstream upstream) {
         FakeServer source = world.find(upstream);
         return source != null

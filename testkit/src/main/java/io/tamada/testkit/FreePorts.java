@@ -28,8 +28,8 @@ public final class FreePorts {
 
     private static final Set<Integer> GIVEN = new HashSet<>();
 
-    /// A locked file for each port, so that tests in another JVM don't take it meanwhile. The
-    /// system unlocks them when this one ends.
+    /// Holds one locked file per port, so that tests in other JVMs do not take it. The operating
+    /// system releases the locks when this JVM exits.
     private static final Path RESERVATIONS =
             Path.of(
                     System.getProperty("java.io.tmpdir"),
@@ -59,7 +59,7 @@ public final class FreePorts {
         return Stream.generate(FreePorts::next).limit(count).toList();
     }
 
-    /// Whether this JVM has it from now on.
+    /// Tries to reserve a port for this JVM.
     @SuppressWarnings("resource") // Closing the file would end the reservation.
     private static boolean isReserved(int port) {
         try {
@@ -77,7 +77,7 @@ public final class FreePorts {
             RESERVED.add(lock);
             return true;
         } catch (IOException e) {
-            // Another user's.
+            // The lock file belongs to another user.
             return false;
         }
     }
@@ -91,7 +91,7 @@ public final class FreePorts {
         }
     }
 
-    /// The first port that the system gives away itself.
+    /// Returns the first port of the ephemeral range.
     private static int end() {
         try {
             String range = Files.readString(SYSTEM_RANGE).strip();

@@ -40,14 +40,15 @@ public final class Freezer {
             List<Path> all = threads.toList();
             for (Path thread : all) {
                 String stat = Files.readString(thread.resolve("stat"));
-                // The state follows the name, which may hold anything but ends with a bracket.
+                // The state follows the command name, which may contain any character and ends with
+                // ')'.
                 if ("Tt".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) < 0) {
                     return false;
                 }
             }
             return true;
         } catch (IOException e) {
-            // A thread that has just ended.
+            // A thread has just exited.
             return false;
         }
     }

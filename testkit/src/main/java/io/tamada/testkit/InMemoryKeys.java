@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys and sessions of an [InMemoryStore]. Not thread-safe: the store guards it.
 final class InMemoryKeys {
 
-    /// @param expiresAt the reading of the clock at which it is gone
+    /// @param expiresAt the clock reading at which the session expires
     private record Life(Session session, long expiresAt) {}
 
     private final DcsCapabilities capabilities;
@@ -39,7 +39,7 @@ final class InMemoryKeys {
         return List.copyOf(entries.values());
     }
 
-    /// The keys that changed since this was last asked.
+    /// Returns the keys that have changed since the last call.
     List<String> takeChanged() {
         return InMemoryStore.drained(changed);
     }
@@ -48,7 +48,7 @@ final class InMemoryKeys {
         return sessions.values().stream().mapToLong(Life::expiresAt).min();
     }
 
-    /// Moves on to a moment; sessions that run out until then are gone.
+    /// Advances to the given time, and removes the sessions that expire until then.
     void expireUntil(long nanos) {
         now = nanos;
         List.copyOf(sessions.values()).stream()

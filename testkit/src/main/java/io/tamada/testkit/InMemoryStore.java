@@ -32,10 +32,10 @@ public final class InMemoryStore {
                     true,
                     false);
 
-    /// A request on its way, whose caller has given up waiting.
+    /// A request in flight whose caller has timed out.
     private record InFlight(long atNanos, long order, Supplier<?> request) {}
 
-    /// Not a record: two subscriptions with equal parts are still two.
+    /// Not a record: subscriptions with equal fields must stay distinct.
     private static final class Watcher {
         private final StoreNetwork network;
         private final WakeUps wakeUps;

@@ -86,7 +86,8 @@ public final class JournalReplay {
             try {
                 lines.add(line.isBlank() ? null : Json.parse(line));
             } catch (JsonException e) {
-                // An agent that was killed leaves half a line; a file full of them is none of ours.
+                // A killed agent leaves a partial line. A file of mostly invalid lines is no
+                // journal.
                 if (++torn > lines.size()) {
                     throw e;
                 }

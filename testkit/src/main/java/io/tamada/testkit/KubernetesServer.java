@@ -151,7 +151,7 @@ public final class KubernetesServer implements AutoCloseable {
                 programs.resolve("kubernetes/bin/kube-apiserver").toString(),
                 "--etcd-servers=http://127.0.0.1:" + etcdPort,
                 "--bind-address=127.0.0.1",
-                // Required on a machine without a default route.
+                // Required on a host without a default route.
                 "--advertise-address=127.0.0.1",
                 "--secure-port=" + port,
                 "--tls-cert-file=" + certificates.resolve("server.crt"),
@@ -297,7 +297,7 @@ public final class KubernetesServer implements AutoCloseable {
         awaitAllowed(namespace, false);
     }
 
-    /// The API server hears of its own roles a little later.
+    /// The API server applies role changes after a short delay.
     private void awaitAllowed(String namespace, boolean wanted) {
         String question =
                 """

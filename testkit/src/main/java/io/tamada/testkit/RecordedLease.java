@@ -12,13 +12,13 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 
-/// A lease as a journal recorded it. It proves nothing to anybody: no store stands behind it.
+/// Recreates a lease from a journal. No DCS backs it, so it grants nothing.
 final class RecordedLease {
 
     private RecordedLease() {}
 
-    /// A lease is made by its keeper alone, which counts from when it asked. So it is asked at the
-    /// moment that gives the recorded edge.
+    /// Only a [LeaseKeeper] can create a lease, and it counts from the time of the request. The
+    /// clock is therefore set so that the lease has the recorded expiry.
     static HeldLease of(LeaseGrant grant, long edgeNanos) {
         Clock clock = new Clock();
         LeaseKeeper keeper = new LeaseKeeper(granting(grant), clock, grant.ttl());

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What `synchronous_standby_names` says: whom a commit waits for.
+/// A parsed `synchronous_standby_names`: the standbys that a commit waits for.
 ///
-/// @param any any `count` of the names; else the first `count` of those that are connected
-/// @param count how many; 0 for nobody
-/// @param names in order of priority, lower case; `*` for everybody
+/// @param any true for any `count` of the names; false for the first `count` that are connected
+/// @param count the number of standbys to wait for; 0 for none
+/// @param names in order of priority, in lower case; `*` matches all
 record SyncRule(boolean any, int count, List<String> names) {
 
     private static final Pattern FORM =
@@ -44,13 +44,13 @@ record SyncRule(boolean any, int count, List<String> names) {
                 names);
     }
 
-    /// Counts from 1; 0 for a standby that no commit waits for.
+    /// Returns the priority, starting at 1; 0 for a standby that is not listed.
     int priority(String standby) {
         int at = names.indexOf(standby.toLowerCase(Locale.ROOT));
         return 1 + (at >= 0 ? at : names.indexOf("*"));
     }
 
-    /// The word in `pg_stat_replication.sync_state`.
+    /// Returns the value of `pg_stat_replication.sync_state`.
     String state(String standby, Map<String, Lsn> connected) {
         if (count == 0 || priority(standby) == 0) {
             return "async";
@@ -63,7 +63,7 @@ record SyncRule(boolean any, int count, List<String> names) {
 
     /// True when a commit at this position may be acknowledged.
     ///
-    /// @param connected what each connected standby has flushed
+    /// @param connected the flush LSN of each connected standby
     boolean isSatisfied(Lsn position, Map<String, Lsn> connected) {
         List<String> asked = any ? listed(connected) : chosen(connected);
         return asked.stream()

@@ -108,7 +108,7 @@ public final class TcpProxy implements AutoCloseable {
                 accepted.incrementAndGet();
                 Thread.ofVirtual().start(() -> connect(client));
             } catch (IOException _) {
-                // The client has gone, or the proxy is closed.
+                // The client has disconnected, or the proxy is closed.
             }
         }
     }
@@ -160,7 +160,7 @@ public final class TcpProxy implements AutoCloseable {
                     }
                 }
             } catch (IOException _) {
-                // One side has gone.
+                // One side has disconnected.
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
@@ -188,7 +188,7 @@ public final class TcpProxy implements AutoCloseable {
             try {
                 socket.close();
             } catch (IOException _) {
-                // Closed is what it should be.
+                // A failure to close is harmless.
             }
         }
     }

@@ -92,13 +92,13 @@ public record Wal(Branch branch, Lsn end) {
         return new Wal(branch, end.plus(bytes));
     }
 
-    /// The same log on a new timeline.
+    /// Returns this WAL continued on a new timeline.
     Wal promoted(String madeAt) {
         Timeline next = Timeline.of(branch.timeline().value() + 1);
         return new Wal(new Branch(next, branch, end, madeAt), end);
     }
 
-    /// The history file of this log.
+    /// Returns the timeline history of this WAL.
     TimelineHistory history() {
         Deque<Switch> switches = new ArrayDeque<>();
         for (Branch here = branch; here.parent() != null; here = here.parent()) {

@@ -13,7 +13,7 @@ public final class ConsulServer extends ServerProcess {
     private final String settings;
     private final Ports ports;
 
-    /// Where it listens; 0 for not at all.
+    /// The listen ports; 0 disables a listener.
     private record Ports(int http, int https, int server, int serf, int wan) {}
 
     private ConsulServer(Path folder, String settings, Ports ports) throws IOException {

@@ -120,7 +120,7 @@ public final class EtcdServer extends ServerProcess {
     public void control(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program("etcd", "etcdctl").toString()));
         command.add("--endpoints=127.0.0.1:" + clientPort);
-        // A server that has just been started may take its time.
+        // A server that has just started may respond slowly.
         command.addAll(List.of("--dial-timeout=30s", "--command-timeout=30s"));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

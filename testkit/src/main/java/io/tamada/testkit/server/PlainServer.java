@@ -68,7 +68,7 @@ public final class PlainServer implements AutoCloseable {
     private String run(String name, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(programs().resolve(name).toString()));
         command.addAll(List.of(arguments));
-        // A file, since a server that is started would keep a pipe open.
+        // Output goes to a file, because a started server would keep a pipe open.
         Path said = folder.resolve(name + ".out");
         Process process =
                 new ProcessBuilder(command)

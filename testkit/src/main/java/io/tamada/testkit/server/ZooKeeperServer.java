@@ -91,7 +91,7 @@ public final class ZooKeeperServer extends ServerProcess {
                         "-Xmx64m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
-                        // No test cuts the power: what the system has taken is safe enough.
+                        // No test simulates a loss of the page cache, so fsync is unnecessary.
                         "-Dzookeeper.forceSync=no",
                         "-cp"));
         command.add(System.getProperty("java.class.path"));
