@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import java.util.EnumSet;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,21 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// and causes no notification.
 final class ChangeHints implements AutoCloseable {
 
-    /// One subscription. A listener may be registered twice, and each subscription ends separately.
-    private static final class Subscriber {
-        final WakeUps wakeUps;
-
-        Subscriber(WakeUps wakeUps) {
-            this.wakeUps = wakeUps;
-        }
-    }
-
     private final Supplier<List<Entry>> entries;
     private final LeaderClock clock;
-    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private final Subscribers subscribers = new Subscribers();
     private Map<String, Entry> seen = Map.of();
     private @Nullable Thread alarm;
-    private boolean closed;
+    private volatile boolean closed;
 
     /// @param entries supplies the current entries
     ChangeHints(Supplier<List<Entry>> entries, LeaderClock clock) {
@@ -40,15 +31,13 @@ final class ChangeHints implements AutoCloseable {
     }
 
     synchronized Subscription add(WakeUps wakeUps) {
-        Subscriber own = new Subscriber(wakeUps);
         if (subscribers.isEmpty()) {
             seen = present();
         }
-        subscribers.add(own);
         if (alarm == null && !closed) {
             alarm = Thread.ofVirtual().name("kubernetes-lease-alarm").start(this::raise);
         }
-        return () -> subscribers.remove(own);
+        return subscribers.add(wakeUps);
     }
 
     private void raise() {
@@ -64,7 +53,7 @@ final class ChangeHints implements AutoCloseable {
 
     /// Compares the current entries with the previous ones.
     synchronized void look() {
-        if (subscribers.isEmpty()) {
+        if (closed || subscribers.isEmpty()) {
             return;
         }
         Map<String, Entry> now = present();
@@ -88,15 +77,14 @@ final class ChangeHints implements AutoCloseable {
     }
 
     void tell(WakeUps.Hint hint) {
-        for (Subscriber subscriber : subscribers) {
-            subscriber.wakeUps.wake(hint);
+        if (!closed) {
+            subscribers.tell(hint);
         }
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        subscribers.clear();
         if (alarm != null) {
             alarm.interrupt();
         }

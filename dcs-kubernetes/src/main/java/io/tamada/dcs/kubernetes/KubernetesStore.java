@@ -4,6 +4,7 @@ import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
+import io.tamada.dcs.OwnName;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
@@ -52,7 +53,7 @@ final class KubernetesStore implements DistributedConfigStore {
 
     private final KubernetesSettings settings;
     private final Layout layout;
-    private final @Nullable MemberName member;
+    private final OwnName member;
     private final Api api;
     private final KubeObjects objects;
     private final KubeObjects pods;
@@ -79,7 +80,7 @@ final class KubernetesStore implements DistributedConfigStore {
             TimeSource time) {
         this.settings = settings;
         this.layout = layout;
-        this.member = member;
+        this.member = new OwnName(member);
         this.api = api;
         this.clock = new LeaderClock(time, ttl);
         this.hints = new ChangeHints(this::entries, clock);
@@ -362,13 +363,13 @@ final class KubernetesStore implements DistributedConfigStore {
     @Override
     public LeaseResult acquireLeader(LeaseRequest request, Deadline by)
             throws InterruptedException {
-        requireSelf(request.holder());
+        member.require(request.holder());
         return labelled(leadership.acquire(request, by), by);
     }
 
     @Override
     public LeaseResult renewLeader(LeaseRenewal renewal, Deadline by) throws InterruptedException {
-        requireSelf(renewal.held().holder());
+        member.require(renewal.held().holder());
         return closed
                 ? new LeaseResult.Unknown("the DCS client is closed")
                 : labelled(leadership.renew(renewal, by), by);
@@ -376,27 +377,15 @@ final class KubernetesStore implements DistributedConfigStore {
 
     @Override
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
-        requireSelf(held.holder());
+        member.require(held.holder());
         return leadership.release(held, by);
-    }
-
-    private MemberName requireSelf(@Nullable MemberName name) {
-        MemberName self = member;
-        if (self == null) {
-            throw new IllegalStateException("this DCS client was opened without a member name");
-        }
-        if (name != null && !self.equals(name)) {
-            throw new IllegalArgumentException(
-                    "this DCS client belongs to member " + self + ", not to " + name);
-        }
-        return self;
     }
 
     /// Only checks that the pod exists. Kubernetes has no sessions: a member's status lasts as long
     /// as its pod.
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
-        String name = requireSelf(null).value();
+        String name = member.required().value();
         ApiRequest request = ApiRequest.get(settings.namespace(), "pods", name);
         return switch (api.ask(request, by)) {
             case Answer.Answered answered when answered.isOk() ->

@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.Subscribers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.time.Deadline;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// Long-polls the Raft leader for changes and delivers them as hints.
@@ -25,17 +25,7 @@ final class ChangeWatch implements AutoCloseable {
     private final RaftRequestSender client;
     private final KeyPaths paths;
     private final TimeSource time;
-    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
-
-    /// One subscription. A listener may be registered twice, and each subscription ends separately.
-    private static final class Subscriber {
-        final WakeUps wakeUps;
-
-        Subscriber(WakeUps wakeUps) {
-            this.wakeUps = wakeUps;
-        }
-    }
-
+    private final Subscribers subscribers = new Subscribers();
     private @Nullable Thread thread;
     private volatile boolean closed;
 
@@ -46,10 +36,9 @@ final class ChangeWatch implements AutoCloseable {
     }
 
     Subscription add(WakeUps wakeUps) {
-        Subscriber own = new Subscriber(wakeUps);
-        subscribers.add(own);
+        Subscription own = subscribers.add(wakeUps);
         start();
-        return () -> subscribers.remove(own);
+        return own;
     }
 
     private synchronized void start() {
@@ -75,11 +64,11 @@ final class ChangeWatch implements AutoCloseable {
                 boolean answered = reply instanceof Reply.Changes;
                 if (answered != connected) {
                     connected = answered;
-                    tell(Set.of(WakeUps.Hint.CONNECTION));
+                    subscribers.tell(WakeUps.Hint.CONNECTION);
                 }
                 if (reply instanceof Reply.Changes(long now, List<String> keys)) {
                     if (revision >= 0 && now != revision) {
-                        tell(hints(keys));
+                        subscribers.tell(hints(keys));
                     }
                     revision = now;
                 } else {
@@ -105,12 +94,6 @@ final class ChangeWatch implements AutoCloseable {
             }
         }
         return hints;
-    }
-
-    private void tell(Set<WakeUps.Hint> hints) {
-        for (Subscriber subscriber : subscribers) {
-            hints.forEach(subscriber.wakeUps::wake);
-        }
     }
 
     @Override
