@@ -26,8 +26,6 @@ import javax.net.ssl.SSLContext;
 /// member without it, and every tool, is only a client of the nodes in `partner_addrs`.
 public final class RaftProvider implements DcsProvider {
 
-    private static final System.Logger LOG = System.getLogger(RaftProvider.class.getName());
-
     @Override
     public String section() {
         return "raft";
@@ -73,11 +71,6 @@ public final class RaftProvider implements DcsProvider {
     }
 
     static Network network(RaftSettings settings) {
-        if (settings.password() == null) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
-        }
         PemTls tls = settings.tls();
         SSLContext context = tls == null ? null : tls.renewingContext();
         return new Network(

@@ -175,6 +175,11 @@ record RaftSettings(
         return addresses.stream().distinct().toList();
     }
 
+    /// TLS is always mutual, so it authenticates peers even without a password.
+    boolean authenticatesPeers() {
+        return password != null || tls != null;
+    }
+
     private static @Nullable PemTls tls(ConfigDocument section) {
         String ca = text(section, "cafile");
         String certificate = text(section, "certfile");

@@ -35,6 +35,11 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     ///
     /// @throws IllegalArgumentException if either is unavailable; the message includes the fix
     static RecoveringNode open(RaftSettings settings, Network network, TimeSource time) {
+        if (!settings.authenticatesPeers()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "raft.password is not set: anyone who can reach the Raft port can read and change the cluster state");
+        }
         return new RecoveringNode(settings, network, time);
     }
 

@@ -41,6 +41,14 @@ class RaftSettingsTest {
     }
 
     @Test
+    void aPasswordOrTlsAuthenticatesPeers() {
+        assertThat(settings().authenticatesPeers()).isFalse();
+        assertThat(settings("password", "secret").authenticatesPeers()).isTrue();
+        assertThat(settings("cafile", "ca.crt", "certfile", "node.crt").authenticatesPeers())
+                .isTrue();
+    }
+
+    @Test
     void partnersAreAListOrOneLineAndNeverOurselves() {
         List<Address> expected = List.of(new Address("10.0.0.2", 2222), new Address("host", 1));
         assertThat(
