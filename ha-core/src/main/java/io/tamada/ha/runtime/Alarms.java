@@ -13,16 +13,12 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the alarm that a member publishes, and logs it when it changes. Used only by the
 /// engine thread.
 final class Alarms {
-
-    private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
     /// How long a failed reinitialization is reported. The member may work correctly without it.
     private static final Duration FAILED_COPY = Duration.ofHours(1);
@@ -33,12 +29,19 @@ final class Alarms {
     /// The minimum interval for logging the same alarm, which may recur with each retry.
     private static final Duration LOG_AGAIN = Duration.ofMinutes(1);
 
+    private static final Pattern NUMBERS = Pattern.compile("\\b\\d+\\b");
+
+    private final System.Logger log;
     private @Nullable FailedCopy failedCopy;
     private String logged = "";
     private long loggedNanos;
 
     /// @param asked whether the copy was a reinitialization of existing data
     private record FailedCopy(String problem, boolean asked, long atNanos) {}
+
+    Alarms(System.Logger log) {
+        this.log = log;
+    }
 
     void copyBegins() {
         failedCopy = null;
@@ -63,8 +66,7 @@ final class Alarms {
         List<String> all = new ArrayList<>();
         add(all, ofFailedCopy(seen, postgres));
         add(all, Alarm.of(seen, step.memory()));
-        String connections = ConnectionRules.alarm(seen);
-        add(all, connections);
+        add(all, ConnectionRules.alarm(seen));
         boolean explained = !all.isEmpty();
         // A problem that prevents startup is already included.
         String named = String.join("; ", all);
@@ -73,16 +75,14 @@ final class Alarms {
         if (more.size() > PROBLEMS_MAX) {
             all.add("and " + (more.size() - PROBLEMS_MAX) + " more in the log");
         }
-        String waits = explained ? null : Waits.alarm(seen, step);
-        String starved = StarvedStandby.alarm(seen, step.memory());
-        add(all, waits);
-        add(all, starved);
-        log(
-                Stream.of(connections, waits, starved)
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.joining("; ")),
-                seen.now());
-        return all.isEmpty() ? null : String.join("; ", all);
+        add(all, explained ? null : Waits.alarm(seen, step));
+        add(all, StarvedStandby.alarm(seen, step.memory()));
+        if (all.isEmpty()) {
+            return null;
+        }
+        String alarm = String.join("; ", all);
+        log(alarm, seen.now());
+        return alarm;
     }
 
     private static void add(List<String> all, @Nullable String alarm) {
@@ -92,10 +92,11 @@ final class Alarms {
     }
 
     private void log(String alarm, long now) {
-        if (!alarm.isEmpty()
-                && (!alarm.equals(logged) || now - loggedNanos >= LOG_AGAIN.toNanos())) {
-            LOG.log(System.Logger.Level.WARNING, "ALARM: " + alarm);
-            logged = alarm;
+        // Durations and sizes change in every cycle while the problem stays the same.
+        String problem = NUMBERS.matcher(alarm).replaceAll("");
+        if (!problem.equals(logged) || now - loggedNanos >= LOG_AGAIN.toNanos()) {
+            log.log(System.Logger.Level.WARNING, "ALARM: " + alarm);
+            logged = problem;
             loggedNanos = now;
         }
     }

@@ -71,7 +71,7 @@ final class StatusPublisher {
     private volatile HaStatus status;
     private HaStatus lastEmitted;
     private @Nullable HeldLease lastLease;
-    private final Alarms alarms = new Alarms();
+    private final Alarms alarms = new Alarms(System.getLogger("io.tamada.ha"));
 
     StatusPublisher(
             EngineContext context,

@@ -14,13 +14,10 @@ import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
-import java.text.MessageFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.ResourceBundle;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What the HA loop logs for a scripted sequence of decisions.
@@ -116,7 +113,9 @@ class DecisionLogTest {
                 new Observer(context, MemberSettings.of(ME, "", ""), tasks, requests, votes);
         Journal journal = new Journal(JournalSink.NONE);
         StatusPublisher status = new StatusPublisher(context, observer, tasks, journal, "test");
-        DecisionLog log = new DecisionLog(new Recorder(""), new Recorder("critical "));
+        DecisionLog log =
+                new DecisionLog(
+                        new RecordingLogger("", lines), new RecordingLogger("critical ", lines));
         // A cycle that is not routine runs the policy exactly once per decision.
         mailbox.post(Mailbox.WakeReason.REQUEST);
         var _ =
@@ -158,47 +157,5 @@ class DecisionLogTest {
 
         @Override
         public void close() {}
-    }
-
-    private final class Recorder implements System.Logger {
-        private final String name;
-
-        Recorder(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public String getName() {
-            return name;
-        }
-
-        @Override
-        public boolean isLoggable(Level level) {
-            return true;
-        }
-
-        @Override
-        public void log(
-                Level level,
-                @Nullable ResourceBundle bundle,
-                String message,
-                @Nullable Throwable thrown) {
-            lines.add(name + level + " " + message);
-        }
-
-        @Override
-        public void log(
-                Level level,
-                @Nullable ResourceBundle bundle,
-                String format,
-                Object @Nullable ... parameters) {
-            lines.add(
-                    name
-                            + level
-                            + " "
-                            + (parameters == null
-                                    ? format
-                                    : MessageFormat.format(format, parameters)));
-        }
     }
 }
