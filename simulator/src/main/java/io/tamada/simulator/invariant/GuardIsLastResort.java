@@ -23,7 +23,7 @@ public final class GuardIsLastResort extends Watching {
             violated(
                     "the lease guard of "
                             + name
-                            + " had to stop a primary whose engine was healthy");
+                            + " had to stop a server whose engine was healthy");
         }
     }
 }

@@ -5,8 +5,6 @@ import java.util.SplittableRandom;
 /// Applications that write continuously to every writable server that they can reach.
 public final class Clients {
 
-    private static final long MILLIS = 1_000_000L;
-
     private final World world;
     private long meanPauseNanos;
     private long written;
@@ -82,10 +80,5 @@ public final class Clients {
                         lastAcknowledgedNanos = world.scheduler().nowNanos();
                     }
                 });
-    }
-
-    /// The longest time between two acknowledgements in a healthy cluster.
-    public long patienceNanos() {
-        return meanPauseNanos * 2 + 100 * MILLIS;
     }
 }

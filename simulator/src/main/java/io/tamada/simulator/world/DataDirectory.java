@@ -23,7 +23,6 @@ public final class DataDirectory {
     Upstream upstream = Upstream.none();
     String synchronousStandbyNames = "";
     int newestTimeline = 1;
-    @Nullable String damage;
 
     /// The unfinished operation that has changed some of the files, if any.
     @Nullable Partial partial;
@@ -128,10 +127,7 @@ public final class DataDirectory {
         return branch.contains(position, other, otherPosition);
     }
 
-    @Nullable ControlData control() {
-        if (damage != null) {
-            return null;
-        }
+    ControlData control() {
         boolean recovering =
                 state == ControlData.State.IN_ARCHIVE_RECOVERY
                         || state == ControlData.State.SHUT_DOWN_IN_RECOVERY;

@@ -37,7 +37,6 @@ public final class PostgresPort implements PostgresControl {
     private @Nullable Long drySince;
     private @Nullable Cause cause;
     private long causeSince;
-    private @Nullable String lastFailure;
 
     public PostgresPort(World world, Machine machine) {
         this.world = world;
@@ -52,10 +51,6 @@ public final class PostgresPort implements PostgresControl {
 
     void stopIsAsked(boolean asked) {
         stopAsked = asked;
-    }
-
-    void failed(@Nullable String problem) {
-        lastFailure = problem;
     }
 
     @Override
@@ -85,7 +80,6 @@ public final class PostgresPort implements PostgresControl {
         silentSince = null;
         if (phase != Phase.DOWN) {
             sawItRunning = true;
-            lastFailure = null;
         }
         return Looks.of(
                 server,
@@ -148,11 +142,7 @@ public final class PostgresPort implements PostgresControl {
         }
         boolean crashed = sawItRunning && !stopAsked;
         return new LocalPostgres.Stopped(
-                data.control(),
-                crashed,
-                data.standbySignal,
-                data.backupLabel,
-                data.damage != null ? data.damage : lastFailure);
+                data.control(), crashed, data.standbySignal, data.backupLabel, null);
     }
 
     @Override
@@ -241,7 +231,7 @@ public final class PostgresPort implements PostgresControl {
         takeTime(5 * MILLIS, 100 * MILLIS);
         PostgresServer other = tasks.reachable(source);
         DataDirectory data = server.disk();
-        if (data == null || data.damage != null) {
+        if (data == null) {
             return new Divergence.Undecided("there is no usable local data");
         }
         if (other == null) {

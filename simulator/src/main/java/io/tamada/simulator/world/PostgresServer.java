@@ -285,7 +285,7 @@ public final class PostgresServer {
     // --- start
 
     void start(boolean asStandby) {
-        if (phase != Phase.DOWN || data == null || data.damage != null) {
+        if (phase != Phase.DOWN || data == null) {
             return;
         }
         DataDirectory d = data;

@@ -138,10 +138,6 @@ final class PostgresTasks {
         if (!server.hasData()) {
             return new TaskResult.Failed("there is no data", false);
         }
-        if (server.data().damage != null) {
-            port.failed(server.data().damage);
-            return new TaskResult.Failed(String.valueOf(server.data().damage), false);
-        }
         if (server.phase() == Phase.DOWN) {
             port.stopIsAsked(false);
             if (server.data().backupLabel && !standby) {
