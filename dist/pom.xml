@@ -12,7 +12,7 @@
   <artifactId>tamada-dist</artifactId>
 
   <name>Tamada distribution</name>
-  <description>The unpacked distribution and its archive; the tests that look at all modules together</description>
+  <description>The distribution, its archive, and the tests that span all modules</description>
 
   <properties>
     <module.name>io.tamada.dist</module.name>

@@ -1,5 +1,5 @@
-# Sourced by recipes of PostgreSQL that have set `major`: its programs find their own libraries beside them. Where the recipe
-# brings a C library, they are started by that one's loader, whose path is absolute: the folder can't be moved afterwards.
+# Sourced by PostgreSQL recipes that set `major`. Patches the programs to use the libraries unpacked with them. If the recipe
+# includes a C library, they use its loader by an absolute path, so the directory cannot be moved afterwards.
 program=usr/lib/postgresql/$major/bin/postgres
 
 prepare() {
