@@ -30,7 +30,7 @@ public final class Certificates {
     /// The length of the PKCS#8 header that precedes the RSA key.
     private static final int RSA_HEADER_BYTES = 26;
 
-    private static final int KEYTOOL_SECONDS = 60;
+    private static final int KEYTOOL_SECONDS = 120;
 
     private final Path folder;
 
@@ -69,7 +69,8 @@ public final class Certificates {
 
     /// As [#sign], with an RSA key.
     public Signed signRsa(String name, String address) throws IOException, InterruptedException {
-        return signed(name, "-keyalg", "RSA", "-ext", "san=ip:" + address);
+        // Generating a key of keytool's default size can take over a minute on a busy host.
+        return signed(name, "-keyalg", "RSA", "-keysize", "2048", "-ext", "san=ip:" + address);
     }
 
     /// Signs a certificate that has already expired.
@@ -174,8 +175,11 @@ public final class Certificates {
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();
-        if (!process.waitFor(KEYTOOL_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.waitFor(KEYTOOL_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
+            throw new IOException("keytool did not finish within " + KEYTOOL_SECONDS + " s");
+        }
+        if (process.exitValue() != 0) {
             throw new IOException("keytool failed: " + Files.readString(log));
         }
     }
