@@ -53,7 +53,8 @@ final class RenewingSockets extends SSLSocketFactory {
     @Override
     public Socket createSocket(Socket plain, String host, int port, boolean autoClose)
             throws IOException {
-        return prepared(latest().createSocket(plain, host, port, autoClose));
+        Socket below = "HTTPS".equals(identification) ? new AlertPreservingSocket(plain) : plain;
+        return prepared(latest().createSocket(below, host, port, autoClose));
     }
 
     @Override
