@@ -353,8 +353,10 @@ class SameAsPatroniTest {
                 s -> {
                     awaitStatus(s.one(), "failsafe_mode_is_active", "null");
                     s.cluster().awaitHealthy();
-                    configure(s.one(), "failsafe_mode", null);
                 });
+        // A separate step: a member whose key expired in the outage must first rejoin /failsafe,
+        // which is no longer updated once the mode is off.
+        step("failsafe mode off", s -> configure(s.one(), "failsafe_mode", null));
     }
 
     private void standbyCluster() throws Exception {
