@@ -6,33 +6,39 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// What is published stays: code that was compiled against what `public-api.txt` lists goes on
-/// working. Run with `-Dapi.rewrite` to take new things in, before a release, or to break something
-/// on purpose, which the changelog has to tell.
+/// `public-api.txt` lists the whole public API, and everything that it lists still exists. Run with
+/// `-Dapi.rewrite` to record additions; that never removes a line.
 class PublicApiTest {
 
     private static final Path PROMISED = Path.of("src/test/resources/public-api.txt");
 
     @Test
-    void nothingIsTakenAwayFromUsers() throws IOException {
+    void thePublicApiIsListedAndNothingIsRemoved() throws IOException {
         NavigableSet<String> now = PublicApi.ofAllModules();
+        NavigableSet<String> promised = new TreeSet<>(Files.readAllLines(PROMISED));
+        assertThat(without(promised, now)).as("removed from the public API, or changed").isEmpty();
+        NavigableSet<String> added = without(now, promised);
+        assertThat(added)
+                .as("new abstract methods, which existing implementations do not have")
+                .noneMatch(line ->
+                        line.endsWith(PublicApi.TO_IMPLEMENT) && promised.contains(typeOf(line)));
         if (System.getProperty("api.rewrite") != null) {
             Files.write(PROMISED, now);
+        } else {
+            assertThat(added)
+                    .as("public, but not in public-api.txt: hide it, or run with -Dapi.rewrite")
+                    .isEmpty();
         }
-        NavigableSet<String> promised = new TreeSet<>(Files.readAllLines(PROMISED));
-        NavigableSet<String> gone = new TreeSet<>(promised);
-        gone.removeAll(now);
-        assertThat(gone)
-                .as("in public-api.txt, but not there any more; see PublicApiTest")
-                .isEmpty();
-        assertThat(now)
-                .as("new methods that those who implement the type don't have")
-                .filteredOn(line -> line.endsWith(PublicApi.TO_IMPLEMENT))
-                .filteredOn(line -> promised.contains(typeOf(line)))
-                .allMatch(promised::contains);
+    }
+
+    private static NavigableSet<String> without(Set<String> all, Set<String> some) {
+        NavigableSet<String> rest = new TreeSet<>(all);
+        rest.removeAll(some);
+        return rest;
     }
 
     /// The type that a method's line begins with.
