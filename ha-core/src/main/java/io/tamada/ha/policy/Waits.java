@@ -1,7 +1,10 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -98,11 +101,17 @@ public final class Waits {
                 || !(step.decision() instanceof Decision.Hold(Rule rule, _))) {
             return null;
         }
+        if (rule == Rule.WAIT_FOR_BOOTSTRAP
+                && seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                && view.isLeaderless()
+                && !(view.initialization() instanceof Initialization.Absent)) {
+            return hasMemberWithData(view, seen.me().name())
+                    ? ofNoLeader(step)
+                    : "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap;"
+                            + " start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER";
+        }
         return switch (rule.topic()) {
-            case NOBODY_LEADS ->
-                    "the cluster has no leader ("
-                            + step.says()
-                            + "); start a member that can be promoted, or choose one with: tamadactl failover";
+            case NOBODY_LEADS -> ofNoLeader(step);
             case THE_STORE_IS_SILENT -> step.says() + "; restore the connection to the DCS";
             case DIVERGENCE ->
                     String.join(
@@ -113,6 +122,18 @@ public final class Waits {
                             + "; check that the replication role can connect to the leader";
             default -> step.says() + "; check the agent log and the PostgreSQL log on this member";
         };
+    }
+
+    private static boolean hasMemberWithData(ClusterView view, MemberName me) {
+        return view.members().values().stream()
+                .filter(member -> !member.name().equals(me))
+                .anyMatch(member -> !member.role().equals(MemberRole.UNINITIALIZED.text()));
+    }
+
+    private static String ofNoLeader(Step step) {
+        return "the cluster has no leader ("
+                + step.says()
+                + "); start a member that can be promoted, or choose one with: tamadactl failover";
     }
 
     private static @Nullable String ofWork(Observation seen, ServerHealth.Progress progress) {

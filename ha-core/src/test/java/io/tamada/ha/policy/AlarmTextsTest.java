@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
@@ -116,6 +117,24 @@ class AlarmTextsTest {
                 afterWaiting(given().starting(true, LONG).stalledFor(LONG)),
                 "makes no progress",
                 "check the logs");
+    }
+
+    @Test
+    void state_that_a_deleted_cluster_left_in_the_dcs() {
+        Given empty = given().nobodyLeads().noData().without("c");
+        assertAlarm(
+                afterWaiting(empty.member("b", m -> m.role(MemberRole.UNINITIALIZED))),
+                "the DCS holds the state of an earlier cluster",
+                "tamadactl remove CLUSTER");
+    }
+
+    @Test
+    void removal_is_not_suggested_while_a_member_has_the_data() {
+        assertAlarm(
+                afterWaiting(given().nobodyLeads().noData()), "no leader", "tamadactl failover");
+        assertThat(afterWaiting(given().noData().without("b").without("c")))
+                .as("the leader has no member key yet")
+                .doesNotContain("tamadactl remove");
     }
 
     @Test
