@@ -59,9 +59,12 @@ final class Leadership {
         return now == null ? Map.of() : now.record().annotations();
     }
 
-    private LeaseResult granted(LeaderRecord record, Duration ttl, long askedAt) {
+    /// Records the lease, and routes clients to this member if it already accepts writes.
+    private LeaseResult granted(LeaderRecord record, Duration ttl, long askedAt, Deadline by)
+            throws InterruptedException {
         Duration given = LeaderRecord.granted(ttl);
         held = new Held(record, askedAt + given.toNanos());
+        point(by);
         return new LeaseResult.Granted(
                 new LeaseGrant(
                         MemberName.of(record.leader()),
@@ -98,7 +101,11 @@ final class Leadership {
                 };
         return switch (objects.edit(object, author, by)) {
             case Edit.Result.Done(KubeObject after, _) ->
-                    granted(Objects.requireNonNull(LeaderRecord.of(after)), request.ttl(), askedAt);
+                    granted(
+                            Objects.requireNonNull(LeaderRecord.of(after)),
+                            request.ttl(),
+                            askedAt,
+                            by);
             case Edit.Result.Refused(String reason) -> new LeaseResult.Refused(reason);
             case Edit.Result.Denied(String problem) -> new LeaseResult.Refused(problem);
             case Edit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
@@ -131,11 +138,7 @@ final class Leadership {
                     return Edit.Put.of(next.annotations(), true);
                 };
         return switch (objects.edit(object, author, by)) {
-            case Edit.Result.Done _ -> {
-                LeaseResult renewed = granted(next, ttl, askedAt);
-                point(by);
-                yield renewed;
-            }
+            case Edit.Result.Done _ -> granted(next, ttl, askedAt, by);
             case Edit.Result.Refused(String reason) -> {
                 held = null;
                 yield new LeaseResult.Refused(reason);
