@@ -101,6 +101,8 @@ data:
       ports: [{name: postgresql, port: 5432}]
     bootstrap:
       dcs:
+        # Keeps the primary writable during an outage of the Kubernetes API, if all members acknowledge it.
+        failsafe_mode: true
         postgresql:
           use_pg_rewind: true
       initdb: [data-checksums, {encoding: UTF8}]
@@ -141,6 +143,7 @@ spec:
         fsGroup: 999
         # By default the kubelet makes every file group-writable at each start, which PostgreSQL refuses.
         fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -155,6 +158,13 @@ spec:
           image: localhost/tamada:latest
           imagePullPolicy: IfNotPresent
           args: [/etc/tamada/tamada.yml]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          # A minimum; raise it for your workload. A pod without requests is the first to be evicted, and gets
+          # almost no CPU on a busy node.
+          resources:
+            requests: {cpu: 250m, memory: 512Mi}
           ports:
             - {name: postgresql, containerPort: 5432}
             - {name: rest, containerPort: 8008}

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -300,11 +301,11 @@ final class KubeObjects implements AutoCloseable {
                 + " is required";
     }
 
-    /// Deletes the cached objects.
+    /// Deletes those of the named objects that are in the cache.
     ///
     /// @return null on success, otherwise the failure
-    Edit.@Nullable Result deleteAll(Deadline by) throws InterruptedException {
-        for (String name : cache.objects().keySet()) {
+    Edit.@Nullable Result delete(Set<String> names, Deadline by) throws InterruptedException {
+        for (String name : cache.objects().keySet().stream().filter(names::contains).toList()) {
             switch (api.ask(ApiRequest.delete(kind.namespace(), kind.resource(), name), by)) {
                 case Answer.NoResponse(String problem, _) -> {
                     return new Edit.Result.Unknown(problem);

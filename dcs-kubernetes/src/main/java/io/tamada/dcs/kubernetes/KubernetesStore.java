@@ -28,8 +28,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores one cluster in the annotations of ConfigMaps or Endpoints objects and of the members'
@@ -354,7 +357,10 @@ final class KubernetesStore implements DistributedConfigStore {
                 }
             }
         }
-        Edit.Result failed = objects.deleteAll(by);
+        // Other objects have the cluster's labels too, such as the ConfigMap with its settings.
+        Set<String> state =
+                Stream.of(DcsKey.Single.values()).map(layout::object).collect(Collectors.toSet());
+        Edit.Result failed = objects.delete(state, by);
         return failed == null ? new WriteResult.Applied(GONE) : written(failed, _ -> GONE);
     }
 

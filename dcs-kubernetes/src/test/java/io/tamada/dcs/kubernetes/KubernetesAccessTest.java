@@ -21,9 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Rights, tokens, objects and pods that aren't as they should be, on a real API server: each is
 /// told, nothing is overwritten, and a lease is not lost before its time.
@@ -151,18 +154,44 @@ class KubernetesAccessTest extends OnApiServer {
         assertThat(namespace.object("endpoints", "demo")).contains("\"ip\":\"10.1.0.1\"");
     }
 
-    /// An agent that was started anew finds a primary that runs, and then asks for the lease.
+    /// After a bootstrap, or a restart of the agent, the primary runs before the lease is granted.
     @Test
-    void a_primary_that_was_there_before_the_lease_is_labelled_with_it() throws Exception {
+    void a_primary_that_was_there_before_the_lease_gets_its_clients_with_it() throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store = open(namespace, "a");
         publish(store, "a", MemberRole.PRIMARY);
         assertThat(namespace.object("pods", "a")).doesNotContain("\"role\":\"primary\"");
         LeaseGrant held = granted(acquire(store));
         assertThat(namespace.object("pods", "a")).contains("\"role\":\"primary\"");
+        assertThat(namespace.object("endpoints", "demo")).contains("\"ip\":\"10.1.0.1\"");
         publish(store, "a", MemberRole.DEMOTED);
         granted(store.renewLeader(new LeaseRenewal(held, TTL), soon()));
         assertThat(namespace.object("pods", "a")).doesNotContain("\"role\":\"primary\"");
+    }
+
+    /// The manifests' settings, and the Endpoints of their Services, have the cluster's labels too.
+    @ParameterizedTest
+    @EnumSource
+    void removing_the_cluster_deletes_only_its_state(TestNamespace.Mode mode) throws Exception {
+        TestNamespace namespace = TestNamespace.on(server(), mode, "a");
+        String resource = mode.name().toLowerCase(Locale.ROOT);
+        String objects = KubernetesServer.in(namespace.name(), resource);
+        server().ask(
+                        "POST",
+                        objects,
+                        """
+                        {"metadata": {"name": "demo-settings", "labels": {"application": "tamada", "cluster-name": "demo"}}}
+                        """);
+        DistributedConfigStore store = open(namespace, "a");
+        granted(acquire(store));
+        store.write(new DcsEntry.Initialize(null), Precondition.absent(), soon());
+        assertThat(server().ask("GET", objects, "")).contains("demo-config", "acquireTime");
+
+        assertThat(open(namespace, null).deleteCluster(soon()).isApplied()).isTrue();
+
+        assertThat(server().ask("GET", objects, ""))
+                .contains("demo-settings")
+                .doesNotContain("demo-config", "acquireTime");
     }
 
     @Test
@@ -189,12 +218,20 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void the_manifests_are_accepted() throws Exception {
+    void the_manifests_are_accepted_without_a_pod_security_warning() throws Exception {
+        server().kubectl("", "create", "namespace", "strict");
+        server().kubectl(
+                        "",
+                        "label",
+                        "namespace",
+                        "strict",
+                        "pod-security.kubernetes.io/warn=restricted");
         Path manifests = Path.of("../dist/src/main/dist/kubernetes");
         for (String kustomization : List.of("base", "configmaps")) {
             String all =
                     server().kubectl("", "kustomize", manifests.resolve(kustomization).toString());
-            String said = server().kubectl(all, "apply", "--dry-run=server", "-f", "-");
+            String said =
+                    server().kubectl(all, "apply", "--dry-run=server", "-n", "strict", "-f", "-");
             assertThat(said.lines())
                     .hasSize(10)
                     .allMatch(l -> l.endsWith("created (server dry run)"));
