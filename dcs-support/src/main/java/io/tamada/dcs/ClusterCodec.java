@@ -50,6 +50,14 @@ public final class ClusterCodec {
         if (!status.retainSlots().isEmpty()) {
             out.put("retain_slots", status.retainSlots());
         }
+        if (status.lineage().isKnown()) {
+            out.put("lineage", status.lineage().toString());
+        }
+        ClusterStatus.Reservation reservation = status.reservation();
+        if (reservation != null) {
+            out.put("reserved_timeline", reservation.timeline().value());
+            out.put("reserved_by", reservation.member().value());
+        }
         return out;
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.dcs;
 
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +74,13 @@ final class Fields {
             return null;
         }
         return number == null ? null : Lsn.of(number);
+    }
+
+    @Nullable Timeline timeline(String name) {
+        Long number = number(name);
+        return number == null || number < 1 || number > Integer.MAX_VALUE
+                ? null
+                : Timeline.of(number.intValue());
     }
 
     /// Returns true if Python would evaluate the value as true.

@@ -6,7 +6,6 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Timeline;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -142,18 +141,11 @@ final class MemberCodec {
                 .replayed(in.position("replay_lsn"))
                 .received(in.position("receive_lsn"))
                 .replicationState(in.word("replication_state"))
-                .timeline(timeline(in))
+                .timeline(in.timeline("timeline"))
                 .scheduledRestart(RestartCodec.decode(in))
                 .paused(in.flag("pause"))
                 .extra(ConfigDocument.of(extra))
                 .build();
-    }
-
-    private static @Nullable Timeline timeline(Fields in) {
-        Long number = in.number("timeline");
-        return number == null || number < 1 || number > Integer.MAX_VALUE
-                ? null
-                : Timeline.of(number.intValue());
     }
 
     private static Tags tags(Fields in) {

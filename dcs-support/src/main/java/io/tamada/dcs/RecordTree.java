@@ -2,6 +2,7 @@ package io.tamada.dcs;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -232,6 +233,10 @@ final class RecordTree {
         for (int i = 0; i < components.length; i++) {
             types[i] = components[i].getType();
             values[i] = read(tree.get(components[i].getName()), typeOf(components[i], as));
+            if (values[i] == null && types[i].isPrimitive()) {
+                // A component that was added after the value was written.
+                values[i] = Array.get(Array.newInstance(types[i], 1), 0);
+            }
         }
         try {
             return type.getConstructor(types).newInstance(values);

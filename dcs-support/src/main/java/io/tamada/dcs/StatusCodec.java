@@ -1,12 +1,16 @@
 package io.tamada.dcs;
 
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Timeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Codec for the `status` key and the legacy `optime/leader` key.
 final class StatusCodec {
@@ -33,7 +37,17 @@ final class StatusCodec {
         return new ClusterStatus(
                 optime == null ? Lsn.ZERO : optime,
                 slots == null ? Map.of() : positions(in, slots),
-                retained == null ? Set.of() : names(in, retained));
+                retained == null ? Set.of() : names(in, retained),
+                Lineage.parse(in.text("lineage")),
+                reservation(in));
+    }
+
+    private static ClusterStatus.@Nullable Reservation reservation(Fields in) {
+        Timeline timeline = in.timeline("reserved_timeline");
+        MemberName member = ClusterCodec.name(in.text("reserved_by"));
+        return timeline == null || member == null
+                ? null
+                : new ClusterStatus.Reservation(timeline, member);
     }
 
     private static Map<String, Lsn> positions(Fields in, Map<?, ?> slots) {

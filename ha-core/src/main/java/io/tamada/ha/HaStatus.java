@@ -2,16 +2,19 @@ package io.tamada.ha;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of the agent at the end of its last HA cycle, for the REST API, metrics
@@ -35,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// @param leaseEdgeNanos when this member's leadership expires; null if it is not the leader
 /// @param failsafeActive whether the DCS is unreachable and this member is a primary that runs by
 ///   failsafe consent, or a standby that gave consent
-/// @param watchdogFailed whether a required watchdog is unavailable, storage is full or faulty, or
-///   the data has diverged; members of all versions treat this as "cannot be promoted"
+/// @param watchdogFailed whether the member cannot be promoted; members of all versions understand
+///   this
 /// @param alarm a problem that needs an operator, with the action to take; null if there is none
 /// @param generation the lease whose end caused the WAL receiver to be stopped, which makes the WAL
 ///   position final; null while the position can still advance
@@ -48,6 +51,8 @@ import org.jspecify.annotations.Nullable;
 /// @param nextTurnNanos the latest start of the next cycle
 /// @param decisionsByRule the number of decisions per rule since startup
 /// @param turnTimes the time spent in previous cycles
+/// @param lineage the history of the local data
+/// @param obstacles the reasons for `watchdogFailed`
 public record HaStatus(
         String scope,
         MemberSettings member,
@@ -75,10 +80,74 @@ public record HaStatus(
         long turnAtNanos,
         long nextTurnNanos,
         Map<String, Long> decisionsByRule,
-        TurnTimes turnTimes) {
+        TurnTimes turnTimes,
+        Lineage lineage,
+        Set<PromotionObstacle> obstacles) {
 
     public HaStatus {
         decisionsByRule = Map.copyOf(decisionsByRule);
+        obstacles = Set.copyOf(obstacles);
+    }
+
+    /// Creates a snapshot without a lineage and obstacles.
+    public HaStatus(
+            String scope,
+            MemberSettings member,
+            Tags tags,
+            ClusterSettings settings,
+            @Nullable ClusterView view,
+            long viewAtNanos,
+            @Nullable Instant storeSeenAt,
+            boolean storeReachable,
+            LocalPostgres postgres,
+            PostgresState state,
+            MemberRole role,
+            @Nullable SystemId systemId,
+            PendingRestart pendingRestart,
+            @Nullable ScheduledRestart scheduledRestart,
+            @Nullable Long leaseEdgeNanos,
+            boolean failsafeActive,
+            boolean watchdogFailed,
+            @Nullable String alarm,
+            @Nullable String generation,
+            @Nullable String task,
+            @Nullable String taskDetail,
+            String rule,
+            String decision,
+            long turnAtNanos,
+            long nextTurnNanos,
+            Map<String, Long> decisionsByRule,
+            TurnTimes turnTimes) {
+        this(
+                scope,
+                member,
+                tags,
+                settings,
+                view,
+                viewAtNanos,
+                storeSeenAt,
+                storeReachable,
+                postgres,
+                state,
+                role,
+                systemId,
+                pendingRestart,
+                scheduledRestart,
+                leaseEdgeNanos,
+                failsafeActive,
+                watchdogFailed,
+                alarm,
+                generation,
+                task,
+                taskDetail,
+                rule,
+                decision,
+                turnAtNanos,
+                nextTurnNanos,
+                decisionsByRule,
+                turnTimes,
+                Lineage.UNKNOWN,
+                Set.of());
     }
 
     /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.

@@ -3,12 +3,14 @@ package io.tamada.pg;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -43,6 +45,9 @@ import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataLocation;
 import io.tamada.pg.storage.StorageProbe;
+import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.LocalLineage;
+import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -83,6 +88,8 @@ public final class PostgresManager implements PostgresControl {
     private final ReplicationSlots slots;
     private final SlotProof slotProof = new SlotProof();
     private final DivergenceCheck divergence;
+    private final LocalLineage lineage = new LocalLineage();
+    private final TargetTimeline target;
     private final Tasks tasks;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
@@ -129,7 +136,8 @@ public final class PostgresManager implements PostgresControl {
         look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
         health = new HealthWatch(time, memory, walDetector, changes, () -> instance);
         checkpoint = new PromotionCheckpoint(time, changes);
-        configuration = new Configuration(time, memory, callbacks);
+        target = new TargetTimeline(time);
+        configuration = new Configuration(time, memory, callbacks, target);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
@@ -157,6 +165,7 @@ public final class PostgresManager implements PostgresControl {
     private void maintainFiles() {
         PostgresInstance now = instance;
         ServerLog.bound(now.serverLog());
+        lineage.save(now);
         try {
             configuration.recheckRestart(now);
         } catch (InterruptedException e) {
@@ -222,7 +231,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
-        LocalPostgres seen = look.look(now, by);
+        LocalPostgres seen = target.checked(now, look.look(now, by));
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
             memory.notArchived = null;
@@ -231,12 +240,17 @@ public final class PostgresManager implements PostgresControl {
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
+        Lineage promotions = lineage.of(now.data, seen);
         dataFacts =
                 new DataFacts(
                         location(now),
                         look.history(now, seen),
                         interrupted(now),
-                        RecoverySettings.readsArchive(now.settings, memory.cluster));
+                        RecoverySettings.readsArchive(now.settings, memory.cluster),
+                        promotions,
+                        promotions.isKnown()
+                                ? new HistoryFiles(now.data).newest(promotions.timeline())
+                                : 0);
         health.update(seen);
         return seen;
     }
@@ -308,6 +322,11 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
+    public void expectTimelines(Set<Timeline> timelines) {
+        target.expect(timelines);
+    }
+
+    @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
         configuration.join(now);
@@ -319,8 +338,12 @@ public final class PostgresManager implements PostgresControl {
                 }
                 yield configuration.configure(instance, cluster, by);
             }
-            case PostgresOrder.Follow(Upstream upstream, boolean leading) ->
-                    configuration.follow(now, upstream, leading, by);
+            case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
+                OrderResult result = configuration.follow(now, upstream, leading, by);
+                yield result instanceof OrderResult.Done && target.needsRestart()
+                        ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
+                        : result;
+            }
             case PostgresOrder.SetSynchronousStandbys(String value) ->
                     configuration.setSynchronousStandbys(now, value, by);
             case PostgresOrder.SyncSlots(var plan) -> {

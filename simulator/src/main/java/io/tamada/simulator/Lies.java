@@ -88,7 +88,9 @@ final class Lies {
                 a.tags(),
                 a.watchdogFailed(),
                 a.leaseGeneration(),
-                a.replaying());
+                a.replaying(),
+                a.lineage(),
+                a.obstacles());
     }
 
     static Answered replayedAll(Answered a) {
@@ -99,7 +101,9 @@ final class Lies {
                 a.tags(),
                 a.watchdogFailed(),
                 a.leaseGeneration(),
-                false);
+                false,
+                a.lineage(),
+                a.obstacles());
     }
 
     static Observation divergence(Observation o, Divergence found) {

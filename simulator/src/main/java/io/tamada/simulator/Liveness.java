@@ -1,16 +1,22 @@
 package io.tamada.simulator;
 
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.simulator.fault.Operators;
 import io.tamada.simulator.invariant.Judgement;
+import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.World;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Invariant 5: checks that the cluster has recovered. A leader accepts writes, all other members
@@ -75,6 +81,34 @@ final class Liveness {
                                         && setup.tagsOf(m.name()).equals(Tags.NONE));
     }
 
+    /// Whether the voters of a lost leader can replace it without an operator: all are running,
+    /// none has a tag, and each is on the leader's timeline and within the lag limit.
+    boolean votersCanTakeOver(Machine lost) {
+        ClusterView view = judgement.view();
+        ClusterSettings settings = Judgement.settings(view);
+        SyncState sync = view.sync().value();
+        DataDirectory led = lost.postgres().disk();
+        if (led == null
+                || !settings.replication().isSynchronous()
+                || settings.failsafe() != FailsafeMode.OFF
+                || !sync.isLeader(lost.member())
+                || sync.standbys().isEmpty()) {
+            return false;
+        }
+        long least = view.status().optime().value() - settings.maximumLagOnFailover();
+        return sync.standbys().stream()
+                .allMatch(name -> {
+                    PostgresServer voter =
+                            Objects.requireNonNull(world.machine(name.value())).postgres();
+                    DataDirectory data = voter.disk();
+                    return data != null
+                            && voter.phase() == PostgresServer.Phase.STANDBY
+                            && setup.tagsOf(name.value()).equals(Tags.NONE)
+                            && data.branch() == led.branch()
+                            && data.position() >= least;
+                });
+    }
+
     /// Reinitializes members as an operator would: if neither a rewind nor the settings let them
     /// recover, or the WAL they need is removed again soon after a clone.
     private void help() {
@@ -104,6 +138,7 @@ final class Liveness {
             return false;
         }
         return server.lacksLog()
+                || sharesNumber(mine, theirs)
                 || mine.branch().timeline() > theirs.branch().timeline()
                 || (!setup.divergedMayGo()
                         && (!mine.isConsistent() || isBeyondRewind(server, leader)));
@@ -117,14 +152,19 @@ final class Liveness {
                 || theirs.branch().contains(theirs.position(), mine.branch(), mine.position())) {
             return false;
         }
-        // pg_rewind compares timeline numbers, so it confuses two branches with the same number.
-        return !setup.useRewind()
-                || theirs.branch().lineage().stream()
-                        .anyMatch(b ->
-                                b.timeline() == mine.branch().timeline() && b != mine.branch());
+        return !setup.useRewind();
     }
 
-    private @Nullable Machine leader() {
+    /// Whether both have their own timeline with one number. Only an operator discards such data.
+    private static boolean sharesNumber(DataDirectory mine, DataDirectory theirs) {
+        List<Branch> leaders = theirs.branch().lineage();
+        return mine.branch().lineage().stream()
+                .anyMatch(own ->
+                        !leaders.contains(own)
+                                && leaders.stream().anyMatch(b -> b.timeline() == own.timeline()));
+    }
+
+    @Nullable Machine leader() {
         String leader = world.store().value("leader");
         Machine machine = leader == null ? null : world.machine(leader);
         return machine != null && machine.postgres().isWritable() ? machine : null;

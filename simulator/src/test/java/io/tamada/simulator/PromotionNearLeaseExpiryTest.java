@@ -64,15 +64,15 @@ class PromotionNearLeaseExpiryTest {
         assertThat(s.broken()).isEmpty();
     }
 
-    /// `TimelineGrows` tolerates a timeline that nobody could know of, so this test compares the
+    /// `TimelineGrows` tolerates a timeline that nobody could follow, so this test compares the
     /// branches itself.
     @Test
-    void aPromotionAtTheLastMomentWouldWriteOneTimelineTwice() {
+    void aPromotionAtTheLastMomentWouldWriteATimelineThatIsAbandoned() {
         Scenario s = winnerIsDelayed(Mutants.named("promotes-at-the-last-moment"));
         assertLeaseNearExpiry(s.decisions("b", Rule.PROMOTE));
         Branch lost = s.data("b").branch();
         Branch current = s.data("c").branch();
-        assertThat(lost).isNotSameAs(current);
-        assertThat(lost.timeline()).isEqualTo(current.timeline());
+        assertThat(lost.timeline()).isEqualTo(2);
+        assertThat(current.lineage()).doesNotContain(lost);
     }
 }

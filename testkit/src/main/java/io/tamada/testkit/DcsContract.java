@@ -24,6 +24,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -262,7 +263,12 @@ public abstract class DcsContract {
                     ConfigDocument.of(
                             Map.of("ttl", 30L, "postgresql", Map.of("ä", List.of(1L, true))));
             ClusterStatus status =
-                    new ClusterStatus(Lsn.of(1L << 40), Map.of("a", Lsn.of(5)), Set.of("a", "b"));
+                    new ClusterStatus(
+                            Lsn.of(1L << 40),
+                            Map.of("a", Lsn.of(5)),
+                            Set.of("a", "b"),
+                            Lineage.parse("1@0/0 2@0/7#9"),
+                            new ClusterStatus.Reservation(Timeline.of(4), B));
             SyncState sync = SyncState.of(A, List.of(B, MemberName.of("c")), 1);
             FailoverRequest failover =
                     new FailoverRequest.Switchover(

@@ -26,7 +26,14 @@ record Layout(String prefix, boolean endpoints) {
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap");
-    private static final List<String> STATUS = List.of("optime", "slots", "retain_slots");
+    private static final List<String> STATUS =
+            List.of(
+                    "optime",
+                    "slots",
+                    "retain_slots",
+                    "lineage",
+                    "reserved_timeline",
+                    "reserved_by");
 
     /// The object that holds an entry.
     String object(DcsKey.Single key) {

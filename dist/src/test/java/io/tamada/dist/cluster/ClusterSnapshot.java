@@ -76,6 +76,7 @@ final class ClusterSnapshot {
                     "alarm",
                     "progress",
                     "data_timeline",
+                    "lineage",
                     "lease_renewal",
                     "lease_ttl_ms",
                     "waits_for_lease");

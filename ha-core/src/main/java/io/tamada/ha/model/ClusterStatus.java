@@ -2,10 +2,12 @@ package io.tamada.ha.model;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The `/status` key. Only the leader writes it.
 ///
@@ -13,7 +15,19 @@ import java.util.TreeSet;
 /// @param slots the positions of replication slots, by name
 /// @param retainSlots the slots of recently seen members, which are retained while those members
 ///   are absent
-public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, Set<String> retainSlots) {
+/// @param lineage the history that `optime` belongs to
+/// @param reservation a promotion that may have happened, but whose leader has not published its
+///   status; null if there is none
+public record ClusterStatus(
+        Lsn optime,
+        Map<String, Lsn> slots,
+        Set<String> retainSlots,
+        Lineage lineage,
+        @Nullable Reservation reservation) {
+
+    /// A timeline number that a lease holder takes before it is promoted. Later promotions use
+    /// higher numbers, whether or not this one happened.
+    public record Reservation(Timeline timeline, MemberName member) {}
 
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());
 
@@ -22,9 +36,20 @@ public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, Set<String> reta
                 Collections.unmodifiableSequencedMap(
                         (SequencedMap<String, Lsn>) new TreeMap<>(slots));
         retainSlots = Collections.unmodifiableSortedSet(new TreeSet<>(retainSlots));
+        // Journals of earlier releases do not have this.
+        lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
+    }
+
+    /// Creates a status as Patroni publishes it.
+    public ClusterStatus(Lsn optime, Map<String, Lsn> slots, Set<String> retainSlots) {
+        this(optime, slots, retainSlots, Lineage.UNKNOWN, null);
     }
 
     public ClusterStatus withOptime(Lsn position) {
-        return new ClusterStatus(position, slots, retainSlots);
+        return new ClusterStatus(position, slots, retainSlots, lineage, reservation);
+    }
+
+    public ClusterStatus withReservation(Reservation value) {
+        return new ClusterStatus(optime, slots, retainSlots, lineage, value);
     }
 }

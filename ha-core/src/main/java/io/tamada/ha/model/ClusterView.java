@@ -67,7 +67,16 @@ public record ClusterView(
 
     /// Returns the current timeline according to the history; 0 if the history is missing.
     public int timeline() {
-        return history == null ? 0 : history.current().value();
+        if (history == null) {
+            return 0;
+        }
+        // The history lists only timelines that have ended, and a promotion may skip numbers.
+        Lineage lineage = status.lineage();
+        boolean describesIt =
+                !history.isEmpty()
+                        && lineage.isKnown()
+                        && lineage.promotions().getLast().at().equals(history.last().at());
+        return Math.max(history.current().value(), describesIt ? lineage.timeline() : 0);
     }
 
     public static Builder builder() {

@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// @param interrupted an operation on the directory that started but did not finish
 /// @param readsArchive whether a standby may fetch WAL and history files from an archive; true if
 ///   unknown
+/// @param lineage the promotions that lead to the data, whether or not the server is running
+/// @param newestTimeline the highest number that the local history files rule out for a promotion;
+///   0 if unknown
 public record DataFacts(
         Set<String> location,
         @Nullable TimelineHistory history,
         Interrupted interrupted,
-        boolean readsArchive) {
+        boolean readsArchive,
+        Lineage lineage,
+        int newestTimeline) {
 
     /// Nothing is known.
     public static final DataFacts NONE = new DataFacts(Set.of(), null, Interrupted.NOTHING);
@@ -31,6 +37,17 @@ public record DataFacts(
 
     public DataFacts {
         location = Set.copyOf(location);
+        // Journals of earlier releases do not have this.
+        lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
+    }
+
+    /// Creates the facts without information about promotions.
+    public DataFacts(
+            Set<String> location,
+            @Nullable TimelineHistory history,
+            Interrupted interrupted,
+            boolean readsArchive) {
+        this(location, history, interrupted, readsArchive, Lineage.UNKNOWN, 0);
     }
 
     /// Creates the facts without information about an archive.

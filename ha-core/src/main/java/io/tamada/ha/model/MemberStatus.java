@@ -66,6 +66,9 @@ public record MemberStatus(
     /// The field name for [#dataTimeline].
     public static final String DATA_TIMELINE = "data_timeline";
 
+    /// The field name for [#lineage].
+    public static final String LINEAGE = "lineage";
+
     /// The field name for [#leaseRenewal].
     public static final String LEASE_RENEWAL = "lease_renewal";
 
@@ -110,6 +113,11 @@ public record MemberStatus(
     public @Nullable Timeline dataTimeline() {
         long value = Values.integer(extra.at(DATA_TIMELINE)).orElse(0);
         return value > 0 && value <= Integer.MAX_VALUE ? Timeline.of((int) value) : null;
+    }
+
+    /// Returns the history that the member's data and position belong to.
+    public Lineage lineage() {
+        return Lineage.parse(extra.at(LINEAGE));
     }
 
     /// Returns a token that changes with every renewal of the leader lease; null if the member is

@@ -1,5 +1,7 @@
 package io.tamada.ha.model;
 
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The response of a peer to a status request.
@@ -10,12 +12,13 @@ public sealed interface PeerAnswer {
     /// @param inRecovery false if the server accepts writes
     /// @param position the end of its WAL; zero if not reported
     /// @param timeline null if not reported
-    /// @param watchdogFailed whether it cannot be promoted, because of an unavailable required
-    ///   watchdog, a storage fault or diverged data
+    /// @param watchdogFailed whether it cannot be promoted, for any reason
     /// @param leaseGeneration the lease whose end caused it to stop its WAL receiver; positions of
     ///   the same generation are final and comparable. Null if not reported, as with Patroni
     /// @param replaying whether it is still replaying the WAL it had at startup, so that it has
     ///   more WAL than its position shows
+    /// @param lineage the history that the position belongs to
+    /// @param obstacles the reasons for `watchdogFailed`; empty if not reported
     record Answered(
             boolean inRecovery,
             Lsn position,
@@ -23,8 +26,51 @@ public sealed interface PeerAnswer {
             Tags tags,
             boolean watchdogFailed,
             @Nullable String leaseGeneration,
-            boolean replaying)
-            implements PeerAnswer {}
+            boolean replaying,
+            Lineage lineage,
+            Set<PromotionObstacle> obstacles)
+            implements PeerAnswer {
 
-    record Silent(String reason) implements PeerAnswer {}
+        public Answered {
+            // Journals of earlier releases do not have these.
+            lineage = Objects.requireNonNullElse(lineage, Lineage.UNKNOWN);
+            obstacles = Set.copyOf(Objects.requireNonNullElse(obstacles, Set.of()));
+        }
+
+        /// Creates the response of a member that reports neither a lineage nor obstacles.
+        public Answered(
+                boolean inRecovery,
+                Lsn position,
+                @Nullable Timeline timeline,
+                Tags tags,
+                boolean watchdogFailed,
+                @Nullable String leaseGeneration,
+                boolean replaying) {
+            this(
+                    inRecovery,
+                    position,
+                    timeline,
+                    tags,
+                    watchdogFailed,
+                    leaseGeneration,
+                    replaying,
+                    Lineage.UNKNOWN,
+                    Set.of());
+        }
+
+        /// Whether the peer reports that its data has diverged from the last leader's.
+        public boolean hasDiverged() {
+            return obstacles.contains(PromotionObstacle.DIVERGED);
+        }
+    }
+
+    /// The peer reported no WAL position.
+    ///
+    /// @param withoutData whether its agent responded that it has no data
+    record Silent(String reason, boolean withoutData) implements PeerAnswer {
+
+        public Silent(String reason) {
+            this(reason, false);
+        }
+    }
 }

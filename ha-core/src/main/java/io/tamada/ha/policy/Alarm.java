@@ -220,7 +220,9 @@ public final class Alarm {
     }
 
     static boolean mayCloneUnrewindable(Observation seen) {
-        return mayCloneAfterFailure(seen) && !seen.settings().isStandbyCluster();
+        return mayCloneAfterFailure(seen)
+                && !seen.settings().isStandbyCluster()
+                && !Timelines.conflictsWithLeader(seen);
     }
 
     static boolean mayCloneAfterFailure(Observation seen) {

@@ -83,7 +83,7 @@ final class Candidates {
     }
 
     static String unreachableReason(@Nullable PeerAnswer answer) {
-        return answer instanceof Silent(String reason) ? reason : "not queried";
+        return answer instanceof Silent(String reason, _) ? reason : "not queried";
     }
 
     /// Checks the lag limit and the timeline, which need no response from a peer.
@@ -101,6 +101,9 @@ final class Candidates {
         String branch = Alarm.ofOtherBranch(d.seen, d.memory.rewind, d.memory.lastHealthy);
         if (branch != null) {
             return branch;
+        }
+        if (view.status().lineage().conflictsWith(d.seen.data().lineage())) {
+            return "the local data comes from another promotion than the last leader's timeline with the same number";
         }
         if (isOnOldTimeline(d, view.timeline(), timeline)) {
             return "the local timeline "
@@ -178,6 +181,9 @@ final class Candidates {
         }
         if (a.watchdogFailed()) {
             return CANNOT_LEAD;
+        }
+        if (a.lineage().conflictsWith(d.seen.data().lineage())) {
+            return "has the same timeline number from another promotion";
         }
         if (atLeast != null ? a.position().isBefore(atLeast) : isTooFar(d, a.position(), mine)) {
             return "is behind at " + a.position();

@@ -2,22 +2,30 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.SyncState;
 import java.util.Collection;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /// Determines from the peers' responses whether this member is the best candidate. Records a
 /// finding for every peer, so that the journal covers all candidates.
 final class Comparison {
 
+    /// Orders promotions that took the same number. Clocks may differ, so this never counts as
+    /// proof.
+    private static final Comparator<Lineage.Promotion> BY_TIME =
+            Comparator.comparingLong(Lineage.Promotion::id).thenComparing(Lineage.Promotion::at);
+
     private final DecisionContext d;
     private final ClusterView view;
     private final Lsn mine;
     private final int timeline;
+    private final Lineage lineage;
     private final @Nullable MemberName formerLeader;
     private final boolean sync;
     private final boolean quorum;
@@ -37,6 +45,7 @@ final class Comparison {
         this.view = view;
         this.mine = mine;
         this.timeline = timeline;
+        this.lineage = d.seen.data().lineage();
         this.formerLeader = formerLeader;
         this.sync = Candidates.syncActive(d, view);
         this.quorum = Candidates.quorumActive(d, view);
@@ -110,6 +119,10 @@ final class Comparison {
         if (!a.inRecovery()) {
             return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
         }
+        if (view.status().lineage().conflictsWith(a.lineage())) {
+            return new Finding(
+                    Standing.OUT, peer + " is on a branch that the cluster has abandoned");
+        }
         // A member that the keys exclude may still prove that they are outdated.
         if ((sync || !a.tags().noFailover())
                 && a.timeline() != null
@@ -131,6 +144,9 @@ final class Comparison {
         if (a.position().isZero()) {
             return new Finding(Standing.OUT, peer + " has no WAL position");
         }
+        if (lineage.excludes(a.lineage(), a.position()) && !a.replaying()) {
+            return onOtherBranch(peer, a);
+        }
         return a.position().isAfter(mine) ? ahead(peer, a) : notAhead(peer, a);
     }
 
@@ -138,12 +154,48 @@ final class Comparison {
     private Finding onNewerTimeline(MemberName peer, Answered a) {
         String theirs =
                 peer + " is on timeline " + a.timeline() + ", the local timeline is " + timeline;
+        if (Timelines.isAnnounced(view, a.lineage().timeline())) {
+            // The keys are current, so the members that they exclude acknowledged nothing alone.
+            if (!mayLead(peer, a) || (sync && !state.includes(peer))) {
+                return new Finding(Standing.AHEAD, theirs + "; but it may not be promoted");
+            }
+        } else if (a.lineage().isKnown() && !a.hasDiverged() && wouldLoseTooMuch(a)) {
+            return new Finding(
+                    Standing.GOES_FIRST, theirs + "; the DCS may be older than its data");
+        }
         if (a.watchdogFailed()) {
             return new Finding(Standing.AHEAD, theirs + "; but it " + Candidates.CANNOT_LEAD);
         }
         return Candidates.isTooFar(d, a.position(), view.status().optime())
                 ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to be promoted")
                 : new Finding(Standing.GOES_FIRST, theirs);
+    }
+
+    /// Whether abandoning a later timeline may lose more commits than the replication mode allows.
+    private boolean wouldLoseTooMuch(Answered a) {
+        return d.seen.settings().replication().isSynchronous()
+                || a.lineage().excludes(lineage, mine)
+                || Candidates.isTooFar(d, mine, a.position());
+    }
+
+    /// Positions on different branches say nothing about each other, so the later promotion wins.
+    private Finding onOtherBranch(MemberName peer, Answered a) {
+        String theirs =
+                peer + " is on another branch, at " + a.position() + " of timeline " + a.timeline();
+        if (a.lineage().timeline() < lineage.timeline()) {
+            // The election that began the local timeline found every commit acknowledged until
+            // then, and
+            // this peer has confirmed none since. A member outside `/sync` needs direct proof.
+            boolean superseded = state.includes(d.me()) && Timelines.isAnnounced(view, timeline);
+            return new Finding(
+                    superseded ? Standing.CONFIRMS : Standing.AHEAD, theirs + ", which is older");
+        }
+        boolean later =
+                BY_TIME.compare(a.lineage().promotions().getLast(), lineage.promotions().getLast())
+                        > 0;
+        return later && mayLead(peer, a) && !(sync && !state.includes(peer))
+                ? new Finding(Standing.GOES_FIRST, theirs + ", which began later")
+                : new Finding(Standing.AHEAD, theirs);
     }
 
     private boolean mayLead(MemberName peer, Answered a) {

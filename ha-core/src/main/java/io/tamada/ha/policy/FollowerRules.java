@@ -102,11 +102,11 @@ final class FollowerRules {
         return MissingWalRules.decide(d, s.view(), s.leader());
     }
 
-    /// Schedules a timeline comparison if the leader is on a newer timeline or streaming does not
-    /// start.
+    /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
+    /// streaming does not start.
     private static void suspectNewTimeline(
             DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
-        if (standby.isStreaming()
+        if ((standby.isStreaming() && !Timelines.conflictsWithLeader(d.seen))
                 || d.memory.rewind.isPending()
                 || d.memory.rewind instanceof RewindState.Failed) {
             return;
@@ -117,8 +117,11 @@ final class FollowerRules {
                         && leader.timeline() != null
                         && standby.server().timeline() != null
                         && leader.timeline().isAfter(standby.server().timeline());
+        // Streaming would mix two branches, and the leader's key shows this before its promotion.
+        boolean elsewhere =
+                Timelines.isOffLeadersBranch(s.view(), d.seen.data().lineage(), standby.position());
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
-        if (newer || (unchecked && leader != null && leader.isPrimary())) {
+        if (newer || elsewhere || (unchecked && leader != null && leader.isPrimary())) {
             d.memory.rewind = new RewindState.Check();
         }
     }

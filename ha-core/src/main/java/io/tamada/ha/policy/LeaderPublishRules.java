@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
@@ -61,7 +62,7 @@ final class LeaderPublishRules {
         }
         if (stored != null
                 && !stored.isEmpty()
-                && stored.last().parent().value() == timeline - 1
+                && view.timeline() == timeline
                 && stored.last().isComplete()
                 && (p.history() == null
                         || p.history().isEmpty()
@@ -138,10 +139,12 @@ final class LeaderPublishRules {
         if (position == null || server == null) {
             return null;
         }
+        // A standby cluster's timelines are those of its source.
+        Lineage lineage = d.standbyCluster() ? Lineage.UNKNOWN : d.seen.data().lineage().recent();
         if (server.version() < 110_000) {
             Map<String, Lsn> known = new TreeMap<>();
             LostSlots.mark(d, view, server, known);
-            return new ClusterStatus(position, known, view.status().retainSlots());
+            return new ClusterStatus(position, known, view.status().retainSlots(), lineage, null);
         }
         Map<String, Lsn> slots = new TreeMap<>();
         server.slots()
@@ -152,7 +155,7 @@ final class LeaderPublishRules {
                 });
         LostSlots.mark(d, view, server, slots);
         slots.put(SlotNames.of(d.me()), position);
-        return new ClusterStatus(position, slots, retained(d, view));
+        return new ClusterStatus(position, slots, retained(d, view), lineage, null);
     }
 
     /// Returns the slots of members seen within `member_slots_ttl`, excluding permanent slots.

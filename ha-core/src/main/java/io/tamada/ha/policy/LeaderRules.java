@@ -149,13 +149,19 @@ final class LeaderRules {
         if (guard != null) {
             return guard;
         }
-        Decision prepare = sync.beforePromotion(d, s.view());
+        Decision prepare = Timelines.reserve(d, s.view(), standby);
+        if (prepare == null) {
+            prepare = sync.beforePromotion(d, s.view());
+        }
         if (prepare != null) {
             return prepare;
         }
         d.memory.rewind = new RewindState.Unsuspected();
         d.memory.lastTimeline = null;
-        return d.begin(Rule.PROMOTE, new PostgresTask.Promote(s.lease(), PROMOTE_LIMIT));
+        return d.begin(
+                Rule.PROMOTE,
+                new PostgresTask.Promote(
+                        s.lease(), PROMOTE_LIMIT, Timelines.skipped(s.view(), standby)));
     }
 
     /// After an earlier attempt the server may have a pending promotion request, so `/sync` is not

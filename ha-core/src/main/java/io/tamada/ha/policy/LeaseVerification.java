@@ -109,6 +109,11 @@ final class LeaseVerification {
                         + mine;
             }
             if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                    && !a.hasDiverged()
+                    && a.lineage().conflictsWith(d.seen.data().lineage())) {
+                return peer.name() + " has the same timeline number from another promotion";
+            }
+            if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
                     && !a.inRecovery()
                     && !d.seen.postgres().isUp()) {
                 return peer.name() + " accepts writes";
@@ -117,11 +122,12 @@ final class LeaseVerification {
         return null;
     }
 
-    /// Returns null for a member that reports that it has diverged.
+    /// Returns null for a member that reports that it has diverged. Any other obstacle to its
+    /// promotion leaves its commits valid.
     private static @Nullable Timeline timeline(
             DecisionContext d, ClusterView view, MemberName peer) {
         if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
-            return a.watchdogFailed() ? null : a.timeline();
+            return a.hasDiverged() ? null : a.timeline();
         }
         MemberStatus member = view.member(peer);
         return member == null ? null : member.dataTimeline();

@@ -1,6 +1,5 @@
 package io.tamada.ha.policy;
 
-import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
@@ -8,8 +7,8 @@ import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -64,11 +63,13 @@ final class OutdatedDcs {
     }
 
     /// Whether the local history extends the one in the DCS. Timeline numbers alone do not show
-    /// this, because a promotion may skip some.
+    /// this, because a promotion may skip some. A reserved timeline is only not published yet.
     private static boolean lacksMyTimeline(DecisionContext d, ClusterView view) {
         TimelineHistory mine = d.seen.data().history();
         TimelineHistory stored = view.history();
-        if (mine == null || mine.isEmpty()) {
+        if (mine == null
+                || mine.isEmpty()
+                || Timelines.isAnnounced(view, d.seen.data().lineage().timeline())) {
             return false;
         }
         return stored == null
@@ -121,9 +122,7 @@ final class OutdatedDcs {
             Stream.ofNullable(sync.leader()).forEach(unheard::add);
         }
         unheard.removeIf(name ->
-                name.equals(d.me())
-                        || LivePeers.hasShownAllWal(d, name)
-                        || hasNoData(d, view, name));
+                name.equals(d.me()) || LivePeers.hasShownAllWal(d, name) || hasNoData(d, name));
         return unheard;
     }
 
@@ -144,13 +143,12 @@ final class OutdatedDcs {
         return rivals;
     }
 
-    /// A member without data has no commits, and cannot get any until there is a leader. Its key is
-    /// believed only after two ttls, when a key from a restored backup would have expired.
-    private static boolean hasNoData(DecisionContext d, ClusterView view, MemberName name) {
-        MemberStatus member = view.member(name);
-        return member != null
-                && member.role().equals(MemberRole.UNINITIALIZED.text())
-                && d.seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE
+    /// A member without data has no commits, and cannot get any until there is a leader. It is
+    /// asked, because its key may come from the backup, and is given two ttls to get its volume
+    /// back.
+    private static boolean hasNoData(DecisionContext d, MemberName name) {
+        return d.answerOf(name) instanceof PeerAnswer.Silent silent
+                && silent.withoutData()
                 && ElectionRules.raceLasts(d, d.ttl().multipliedBy(2));
     }
 }

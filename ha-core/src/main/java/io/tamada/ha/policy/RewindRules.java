@@ -60,6 +60,12 @@ final class RewindRules {
         if (!canAnswer(view, source)) {
             return waitForLeader(d);
         }
+        if (Timelines.conflictsWithLeader(d.seen)) {
+            d.memory.rewind =
+                    new RewindState.Needed(
+                            "the same timeline number comes from different promotions", false);
+            return null;
+        }
         if (!source.equals(d.seen.evidence().compared())) {
             return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }

@@ -234,6 +234,10 @@ public enum Rule {
             Topic.LEADING, "not promoting self because watchdog could not be activated"),
     LEASE_TOO_SHORT_TO_PROMOTE(
             Topic.LEADING, "postponing promotion until the lease is renewed: it expires in %s ms"),
+    RESERVE_TIMELINE(Topic.LEADING, "reserving timeline %s before promotion"),
+    TIMELINE_NOT_RESERVED(
+            Topic.LEADING,
+            "postponing promotion because the timeline could not be reserved in the DCS"),
     PROMOTE(Topic.LEADING, "promoted self to leader by acquiring session lock"),
     PROMOTE_FAILED(Topic.LEADING, "promotion failed and will be retried: %s"),
     CANNOT_PROMOTE(

@@ -31,16 +31,21 @@ final class Upstreams {
         MemberName preferred = preferred(view, d.me(), d.tags());
         MemberStatus relay =
                 preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
-        // A running member that has diverged would send WAL from another branch.
-        if (relay != null
-                && !(relay.isRunning()
-                        && String.valueOf(relay.alarm()).startsWith(MemberStatus.DIVERGED))) {
+        if (relay != null && !hasDiverged(view, relay)) {
             return ofMember(relay);
         }
         if (leader == null || leader.equals(d.me())) {
             return Upstream.none();
         }
         return ofMember(view.member(leader));
+    }
+
+    /// Whether the member would send WAL or files of another branch. Earlier releases publish no
+    /// lineage, and show this only in their alarm.
+    private static boolean hasDiverged(ClusterView view, MemberStatus member) {
+        return Timelines.isOffLeadersBranch(view, member.lineage(), member.position())
+                || (member.isRunning()
+                        && String.valueOf(member.alarm()).startsWith(MemberStatus.DIVERGED));
     }
 
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
@@ -94,6 +99,7 @@ final class Upstreams {
                 view.members().values().stream()
                         .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)
                         .filter(m -> !m.name().equals(d.me()) && !m.name().equals(leader))
+                        .filter(m -> !hasDiverged(view, m))
                         .toList();
         if (!tagged.isEmpty()) {
             return ofMember(tagged.get(Math.floorMod(d.me().value().hashCode(), tagged.size())));

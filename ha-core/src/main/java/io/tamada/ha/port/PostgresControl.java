@@ -6,9 +6,11 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's interface to the local PostgreSQL instance.
@@ -56,6 +58,12 @@ public interface PostgresControl extends AutoCloseable {
     default boolean wasNeverManaged() {
         return false;
     }
+
+    /// Names the timelines of the cluster before each [#look]. A standby must not follow another
+    /// one, such as a timeline that a trial restore left in the archive. Returns immediately.
+    ///
+    /// @param timelines may omit those before its lowest; empty if they are unknown
+    default void expectTimelines(Set<Timeline> timelines) {}
 
     /// Runs a short operation.
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException;

@@ -1,8 +1,11 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +132,20 @@ public sealed interface PostgresTask {
     }
 
     /// Promotes the standby. The lease is checked again just before the irreversible step.
-    record Promote(HeldLease lease, Duration timeout) implements PostgresTask {
+    ///
+    /// @param skipped the timeline numbers after the current one that the promotion must not take
+    record Promote(HeldLease lease, Duration timeout, List<Timeline> skipped)
+            implements PostgresTask {
+        public Promote {
+            // Journals of earlier releases do not have this.
+            skipped = List.copyOf(Objects.requireNonNullElse(skipped, List.of()));
+        }
+
+        /// Creates a promotion to the next timeline number that the server finds unused.
+        public Promote(HeldLease lease, Duration timeout) {
+            this(lease, timeout, List.of());
+        }
+
         @Override
         public String title() {
             return "promote";

@@ -6,9 +6,11 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards all calls to another [PostgresControl]. Subclasses override methods to add or replace
@@ -57,6 +59,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public boolean wasNeverManaged() {
         return server.wasNeverManaged();
+    }
+
+    @Override
+    public void expectTimelines(Set<Timeline> timelines) {
+        server.expectTimelines(timelines);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.Timelines;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
@@ -127,6 +128,9 @@ final class Observer {
         // Read the task first, so that a probe after its end sees its effects.
         TaskView task = tasks.view();
         if (postgresStale || task instanceof TaskView.Ended) {
+            if (store instanceof StoreAnswer.Seen(ClusterView view)) {
+                context.postgres().expectTimelines(Timelines.ofCluster(view, settings));
+            }
             postgres = context.postgres().look(deadlines.probe(settings));
             postgresStale = false;
         }

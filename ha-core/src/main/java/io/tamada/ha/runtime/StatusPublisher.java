@@ -17,13 +17,14 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Alarm;
-import io.tamada.ha.policy.ConnectionRules;
 import io.tamada.ha.policy.DuplicateName;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Obstacles;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.SteppingDown;
 import io.tamada.ha.policy.StoreAnswer;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -249,6 +251,7 @@ final class StatusPublisher {
         LocalPostgres.Server server = postgres.running();
         Tags inForce = memory.stream().inForce(seen.me().tags());
         Tags tags = memory.syncDutyReleasedAtNanos() == null ? inForce : inForce.withoutSyncDuty();
+        Set<PromotionObstacle> obstacles = Obstacles.of(seen, memory);
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();
@@ -278,12 +281,7 @@ final class StatusPublisher {
                 memory.scheduledRestart(),
                 observer.expiryNanos(),
                 memory.consentUntilNanos() != 0 || promiseRuns(seen),
-                !seen.watchdogHealthy()
-                        || Alarm.ofStorage(seen) != null
-                        || Alarm.ofOtherBranch(seen, memory) != null
-                        || (!leads
-                                && (ConnectionRules.refusesClients(seen)
-                                        || seen.now() < memory.noRaceUntilNanos())),
+                !obstacles.isEmpty(),
                 alarms.of(seen, step, observer.postgres(), context.postgres().problems()),
                 last.generation(),
                 task instanceof TaskView.Running(var running, _, _) ? running.title() : null,
@@ -293,7 +291,9 @@ final class StatusPublisher {
                 last.atNanos(),
                 last.nextNanos(),
                 journal.counts(),
-                last.times());
+                last.times(),
+                seen.data().lineage().recent(),
+                obstacles);
     }
 
     private boolean promiseRuns(Observation seen) {
@@ -350,6 +350,9 @@ final class StatusPublisher {
         }
         if (!seen.data().location().isEmpty()) {
             own.put(MemberStatus.LOCATION, String.join(" ", new TreeSet<>(seen.data().location())));
+        }
+        if (now.lineage().isKnown()) {
+            own.put(MemberStatus.LINEAGE, now.lineage().toString());
         }
         Timeline timeline = now.postgres().timeline();
         boolean aboutToRun =

@@ -1,11 +1,15 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What a peer says when it is asked, beginning with a standby on the first timeline.
@@ -18,6 +22,8 @@ final class Answers {
     private boolean watchdogFailed;
     private @Nullable String generation;
     private boolean replaying;
+    private Lineage lineage = Lineage.UNKNOWN;
+    private final Set<PromotionObstacle> obstacles = EnumSet.noneOf(PromotionObstacle.class);
 
     private Answers(long position) {
         this.position = position;
@@ -36,6 +42,16 @@ final class Answers {
     Answers timeline(int value) {
         timeline = value == 0 ? null : Timeline.of(value);
         return this;
+    }
+
+    Answers lineage(Lineage value) {
+        lineage = value;
+        return timeline(value.timeline());
+    }
+
+    Answers obstacle(PromotionObstacle value) {
+        obstacles.add(value);
+        return watchdogFailed();
     }
 
     Answers tag(String name, Object value) {
@@ -68,6 +84,8 @@ final class Answers {
                 new Tags(tags),
                 watchdogFailed,
                 generation,
-                replaying);
+                replaying,
+                lineage,
+                obstacles);
     }
 }

@@ -588,6 +588,11 @@ final class Given {
         return this;
     }
 
+    Given peerWithoutData(String name) {
+        peers.put(MemberName.of(name), new PeerAnswer.Silent("no data", true));
+        return this;
+    }
+
     /// To a primary that wants to go on, or with a vote.
     Given consents(String name) {
         return consents(name, null);

@@ -269,7 +269,8 @@ class LeaderRulesTest {
     @Test
     void a_standby_with_the_lease_is_promoted() {
         Turn turn = newLeader().turn();
-        turn.goes(Rule.GUARD, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
+        turn.goes(
+                Rule.GUARD, Rule.RESERVE_TIMELINE, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
     }
 

@@ -213,14 +213,20 @@ class OutdatedDcsRulesTest {
     }
 
     @Test
-    void a_member_without_data_is_not_waited_for_once_its_key_must_be_current() {
-        Given candidate =
-                aheadOfTheDcs()
-                        .peer("c", standbyAt(400))
-                        .member(
-                                "b",
-                                m -> m.role(MemberRole.UNINITIALIZED).state(PostgresState.STOPPED));
+    void a_member_that_responds_without_data_is_waited_for_only_two_ttls() {
+        Given candidate = aheadOfTheDcs().peer("c", standbyAt(400)).peerWithoutData("b");
         candidate.turn().holds(Rule.DCS_OUTDATED).because("[b]");
         candidate.later(Duration.ofMinutes(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    /// The key may come from the backup, and on Kubernetes it never expires.
+    @Test
+    void a_key_without_data_does_not_stand_for_its_member() {
+        aheadOfTheDcs()
+                .peer("c", standbyAt(400))
+                .member("b", m -> m.role(MemberRole.UNINITIALIZED).state(PostgresState.STOPPED))
+                .later(Duration.ofMinutes(1))
+                .turn()
+                .holds(Rule.DCS_OUTDATED);
     }
 }

@@ -21,6 +21,7 @@ record Turn(List<Step> steps, Given after) {
                     Rule.GUARD,
                     Rule.GUARD_OFF_IN_PAUSE,
                     Rule.PUBLISH_STATUS,
+                    Rule.RESERVE_TIMELINE,
                     Rule.SYNC_NAMES_BEFORE_PROMOTION);
 
     Turn {

@@ -17,6 +17,7 @@ import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class Configuration {
     private final io.tamada.ha.time.TimeSource time;
     private final ServerRuntimeState memory;
     private final Callbacks callbacks;
+    private final TargetTimeline target;
     private final ReentrantLock files = new ReentrantLock();
     private volatile List<String> problems = List.of();
 
@@ -49,7 +51,11 @@ public final class Configuration {
     private volatile String lastFailure = "";
 
     public Configuration(
-            io.tamada.ha.time.TimeSource time, ServerRuntimeState memory, Callbacks callbacks) {
+            io.tamada.ha.time.TimeSource time,
+            ServerRuntimeState memory,
+            Callbacks callbacks,
+            TargetTimeline target) {
+        this.target = target;
         this.time = time;
         this.memory = memory;
         this.callbacks = callbacks;
@@ -67,8 +73,10 @@ public final class Configuration {
         files.lock();
         try {
             PgVersion version = instance.version();
+            ControlFile.Read control =
+                    recovery == null ? null : instance.control.readAll(CONTROL_WAIT);
             // In recovery, limits must be at least those of the server that wrote the WAL.
-            Parameters parameters = parameters(instance, role, recovery != null);
+            Parameters parameters = parameters(instance, role, recovery != null, control);
             if (recovery != null && !standby && recovery.endsByItself()) {
                 parameters = parameters.withoutHotStandby();
             }
@@ -77,7 +85,13 @@ public final class Configuration {
                 // writeAll removes it only for a server in recovery.
                 removeSyncOverride(instance);
             }
-            writeAll(instance, role, parameters, recovery);
+            writeAll(
+                    instance,
+                    role,
+                    parameters,
+                    standby && recovery != null && control != null
+                            ? target.forStart(instance, recovery, control.control())
+                            : recovery);
             recordStart(parameters);
             return parameters;
         } finally {
@@ -149,8 +163,17 @@ public final class Configuration {
 
     private Parameters parameters(PostgresInstance instance, MemberRole role, boolean standby)
             throws InterruptedException {
+        return parameters(
+                instance, role, standby, standby ? instance.control.readAll(CONTROL_WAIT) : null);
+    }
+
+    private Parameters parameters(
+            PostgresInstance instance,
+            MemberRole role,
+            boolean standby,
+            ControlFile.@Nullable Read control)
+            throws InterruptedException {
         String names = SyncSetting.wanted(instance, memory, standby);
-        ControlFile.Read control = standby ? instance.control.readAll(CONTROL_WAIT) : null;
         Parameters parameters =
                 instance.trial.of(
                         Parameters.of(
@@ -361,12 +384,7 @@ public final class Configuration {
             throws InterruptedException {
         Upstream upstream = memory.upstream;
         if (upstream != null) {
-            return RecoverySettings.standby(
-                    instance.settings,
-                    memory.cluster,
-                    instance.version(),
-                    upstream,
-                    memory.leading);
+            return ofRunningStandby(instance, upstream, memory.leading);
         }
         Map<String, String> written = new TreeMap<>();
         RecoverySettings.NAMES.forEach(name -> {
@@ -381,6 +399,15 @@ public final class Configuration {
         return new RecoverySettings(written, "");
     }
 
+    private RecoverySettings ofRunningStandby(
+            PostgresInstance instance, Upstream upstream, boolean leading)
+            throws InterruptedException {
+        return TargetTimeline.asStarted(
+                instance,
+                RecoverySettings.standby(
+                        instance.settings, memory.cluster, instance.version(), upstream, leading));
+    }
+
     public OrderResult follow(
             PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
@@ -389,9 +416,7 @@ public final class Configuration {
             return new OrderResult.NeedsRestart("the server was not started as a standby");
         }
         MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
-        RecoverySettings recovery =
-                RecoverySettings.standby(
-                        instance.settings, memory.cluster, version, upstream, leading);
+        RecoverySettings recovery = ofRunningStandby(instance, upstream, leading);
         files.lockInterruptibly();
         try {
             boolean runs = follows(instance, recovery);

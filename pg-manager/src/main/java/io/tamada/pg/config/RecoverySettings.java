@@ -114,6 +114,13 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return new RecoverySettings(p, passfile);
     }
 
+    /// Returns a copy in which one parameter has this value.
+    public RecoverySettings with(String name, String value) {
+        Map<String, String> changed = new TreeMap<>(parameters);
+        changed.put(name, value);
+        return new RecoverySettings(changed, passfile);
+    }
+
     /// Whether a standby gets a `restore_command`.
     public static boolean readsArchive(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> generic =

@@ -4,6 +4,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.health.WalStream;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.WalSegment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The first WAL that a server wrote on its timeline.
@@ -56,10 +56,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
 
     /// Returns the name of the WAL segment that contains the timeline switch.
     public String fileName(long segmentSize) {
-        long number = fork.value() / segmentSize;
-        long perPart = 0x1_0000_0000L / segmentSize;
-        return String.format(
-                Locale.ROOT, "%08X%08X%08X", timeline.value(), number / perPart, number % perPart);
+        return WalSegment.name(timeline, fork, segmentSize);
     }
 
     private static @Nullable ByteBuffer read(Path file, long offset, int length) {

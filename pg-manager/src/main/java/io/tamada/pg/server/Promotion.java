@@ -2,6 +2,7 @@ package io.tamada.pg.server;
 
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
@@ -14,6 +15,7 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,9 +56,8 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         this.changes = changes;
     }
 
-    /// @param timeout how long recovery may make no progress
-    TaskResult promote(
-            PostgresInstance instance, HeldLease lease, Duration timeout, TaskProgress progress)
+    /// The timeout of the task limits how long recovery may make no progress.
+    TaskResult promote(PostgresInstance instance, PostgresTask.Promote task, TaskProgress progress)
             throws InterruptedException {
 
         TaskResult.Failed refused = prePromote(instance, progress);
@@ -72,16 +73,17 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            refused = order(instance, lease);
+            new HistoryFiles(instance.data).skip(instance, task.skipped());
+            refused = order(instance, task.lease());
             if (refused != null) {
                 return refused;
             }
             if (!instance.data.version().atLeast(130_000)) {
                 resumeReplay(instance);
             }
-            return awaitWritable(instance, timeout);
+            return awaitWritable(instance, task.timeout());
         } catch (IOException e) {
-            return new TaskResult.Failed("could not write the promote signal file: " + e, true);
+            return new TaskResult.Failed("could not write the files for the promotion: " + e, true);
         } catch (SQLException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();

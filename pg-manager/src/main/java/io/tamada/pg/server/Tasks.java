@@ -91,9 +91,9 @@ public final class Tasks {
             }
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
                     restart(instance, upstream, timeout, progress, fence);
-            case PostgresTask.Promote(var lease, Duration timeout) -> {
+            case PostgresTask.Promote order -> {
                 String warning = slotProof.warning();
-                TaskResult result = promotion.promote(instance, lease, timeout, progress);
+                TaskResult result = promotion.promote(instance, order, progress);
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {

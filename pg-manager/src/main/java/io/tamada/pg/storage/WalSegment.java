@@ -2,6 +2,7 @@ package io.tamada.pg.storage;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,5 +25,13 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
 
     public Lsn end() {
         return start.plus(size);
+    }
+
+    /// Returns the file name of the segment that contains a position.
+    public static String name(Timeline timeline, Lsn position, long size) {
+        long number = position.value() / size;
+        long perPart = 0x1_0000_0000L / size;
+        return String.format(
+                Locale.ROOT, "%08X%08X%08X", timeline.value(), number / perPart, number % perPart);
     }
 }

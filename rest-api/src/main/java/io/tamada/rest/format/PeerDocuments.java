@@ -2,9 +2,12 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Values;
@@ -13,8 +16,12 @@ import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the messages between members, both Tamada and Patroni. Has no side effects.
@@ -35,7 +42,8 @@ public final class PeerDocuments {
         Object wal = doc.get("xlog") != null ? doc.get("xlog") : doc.get("wal");
         if (!(wal instanceof Map<?, ?> positions)) {
             return new PeerAnswer.Silent(
-                    "responded without a WAL position, state: " + doc.get("state"));
+                    "responded without a WAL position, state: " + doc.get("state"),
+                    MemberRole.UNINITIALIZED.text().equals(doc.get("role")));
         }
         long location = number(positions.get("location"));
         boolean primary =
@@ -51,15 +59,17 @@ public final class PeerDocuments {
                                 number(positions.get("received_location")),
                                 number(positions.get("replayed_location")));
         long timeline = number(doc.get("timeline"));
+        Map<?, ?> own = doc.get("tamada") instanceof Map<?, ?> map ? map : Map.of();
         return new PeerAnswer.Answered(
                 !primary,
                 Lsn.of(Math.max(0, position)),
                 timeline > 0 && timeline <= Integer.MAX_VALUE ? Timeline.of((int) timeline) : null,
                 tags(doc.get("tags")),
                 Values.bool(doc.get("watchdog_failed")).orElse(false),
-                generation(doc.get("tamada")),
-                doc.get("tamada") instanceof Map<?, ?> own
-                        && own.containsKey(StatusJson.REPLAYING));
+                own.get("lease_generation") instanceof String generation ? generation : null,
+                own.containsKey(StatusJson.REPLAYING),
+                Lineage.parse(own.get(MemberStatus.LINEAGE)),
+                obstacles(own.get(StatusJson.OBSTACLES)));
     }
 
     private static long number(@Nullable Object value) {
@@ -79,10 +89,10 @@ public final class PeerDocuments {
         return new Tags(result);
     }
 
-    private static @Nullable String generation(@Nullable Object own) {
-        return own instanceof Map<?, ?> map && map.get("lease_generation") instanceof String text
-                ? text
-                : null;
+    private static Set<PromotionObstacle> obstacles(@Nullable Object codes) {
+        return Stream.of(PromotionObstacle.values())
+                .filter(o -> codes instanceof List<?> list && list.contains(o.code()))
+                .collect(Collectors.toSet());
     }
 
     /// The body of `POST /failsafe`.

@@ -4,7 +4,9 @@ import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.WalSender;
@@ -22,6 +24,9 @@ public final class StatusJson {
 
     /// Present while a standby is still replaying the WAL that it had at startup.
     static final String REPLAYING = "replaying";
+
+    /// The reasons for `watchdog_failed`.
+    static final String OBSTACLES = "promotion_obstacles";
 
     /// The log queue size is reported only above this value.
     private static final int QUEUE_USUAL = 2;
@@ -174,6 +179,14 @@ public final class StatusJson {
         if (status.postgres() instanceof LocalPostgres.Standby standby
                 && standby.isReplayingOwn()) {
             result.put(REPLAYING, true);
+        }
+        if (status.lineage().isKnown()) {
+            result.put(MemberStatus.LINEAGE, status.lineage().toString());
+        }
+        if (!status.obstacles().isEmpty()) {
+            result.put(
+                    OBSTACLES,
+                    status.obstacles().stream().sorted().map(PromotionObstacle::code).toList());
         }
         if (status.task() != null) {
             result.put("task", status.task());

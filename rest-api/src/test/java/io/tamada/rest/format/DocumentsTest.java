@@ -14,6 +14,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -21,6 +22,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.SyncState;
@@ -201,6 +203,20 @@ class DocumentsTest {
                                 true, Lsn.of(9), null, Tags.NONE, false, "12", true));
         assertThat(PeerDocuments.answer("{\"state\": \"stopped\", \"role\": \"replica\"}"))
                 .isInstanceOf(PeerAnswer.Silent.class);
+        assertThat(PeerDocuments.answer("{\"state\": \"stopped\", \"role\": \"uninitialized\"}"))
+                .isInstanceOfSatisfying(
+                        PeerAnswer.Silent.class,
+                        silent -> assertThat(silent.withoutData()).isTrue());
+        assertThat(
+                        PeerDocuments.answer(
+                                "{\"xlog\": {}, \"tamada\": {\"lineage\": \"2@0/7#9\", \"promotion_obstacles\": [\"storage\", \"new\"]}}"))
+                .isInstanceOfSatisfying(
+                        PeerAnswer.Answered.class,
+                        answer -> {
+                            assertThat(answer.lineage()).isEqualTo(Lineage.parse("2@0/7#9"));
+                            assertThat(answer.obstacles())
+                                    .containsExactly(PromotionObstacle.STORAGE);
+                        });
         assertThat(PeerDocuments.answer("<html>")).isInstanceOf(PeerAnswer.Silent.class);
         assertThat(
                         PeerDocuments.answer(

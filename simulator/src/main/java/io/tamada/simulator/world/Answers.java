@@ -4,6 +4,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Timeline;
 import java.time.Duration;
@@ -39,7 +40,8 @@ final class Answers {
                             null;
                 };
         if (position == null) {
-            return new PeerAnswer.Silent("PostgreSQL is not running");
+            return new PeerAnswer.Silent(
+                    "PostgreSQL is not running", status.role() == MemberRole.UNINITIALIZED);
         }
         return new PeerAnswer.Answered(
                 !(postgres instanceof LocalPostgres.Primary),
@@ -48,6 +50,8 @@ final class Answers {
                 status.tags(),
                 status.watchdogFailed(),
                 status.generation(),
-                postgres instanceof LocalPostgres.Standby standby && standby.isReplayingOwn());
+                postgres instanceof LocalPostgres.Standby standby && standby.isReplayingOwn(),
+                status.lineage(),
+                status.obstacles());
     }
 }

@@ -15,10 +15,18 @@ public final class Branch {
     private final @Nullable Branch parent;
     private final long forkAt;
     private final DataDirectory writer;
+    private final long promotedAt;
     private long end;
     private long acknowledgedUpTo = -1;
 
-    Branch(int timeline, @Nullable Branch parent, long forkAt, DataDirectory writer) {
+    /// @param promotedAt the wall-clock time of the promotion in microseconds; 0 if there was none
+    Branch(
+            int timeline,
+            @Nullable Branch parent,
+            long forkAt,
+            DataDirectory writer,
+            long promotedAt) {
+        this.promotedAt = promotedAt;
         this.timeline = timeline;
         this.parent = parent;
         this.forkAt = forkAt;
@@ -37,6 +45,10 @@ public final class Branch {
     /// The position at which it forked from its parent.
     public long forkAt() {
         return forkAt;
+    }
+
+    long promotedAt() {
+        return promotedAt;
     }
 
     DataDirectory writer() {

@@ -46,7 +46,7 @@ public final class DataDirectory {
     /// A new cluster.
     DataDirectory(SystemId systemId, long start) {
         this.systemId = systemId;
-        this.branch = new Branch(1, null, start, this);
+        this.branch = new Branch(1, null, start, this, 0);
         this.position = start;
         this.checkpoint = start;
         this.oldest = start;
@@ -97,14 +97,14 @@ public final class DataDirectory {
     /// Resumes writing WAL. Stays on the same branch only if no other server has written to it.
     void beginWriting() {
         if (branch.writer() != this || branch.end() != position) {
-            branch = new Branch(branch.timeline(), branch, position, this);
+            branch = new Branch(branch.timeline(), branch, position, this, 0);
         }
     }
 
     /// Ends recovery: starts a timeline numbered after the newest one that this server knows.
-    void beginTimeline() {
+    void beginTimeline(long wallMicros) {
         int next = Math.max(branch.timeline(), newestTimeline) + 1;
-        branch = new Branch(next, branch, position, this);
+        branch = new Branch(next, branch, position, this, wallMicros);
         newestTimeline = next;
     }
 

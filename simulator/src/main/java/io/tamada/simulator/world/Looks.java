@@ -1,5 +1,6 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
@@ -109,6 +110,21 @@ final class Looks {
             }
         }
         return new TimelineHistory(switches);
+    }
+
+    static Lineage lineage(Branch branch) {
+        List<Lineage.Promotion> promotions = new ArrayList<>();
+        for (Branch b = branch; b != null; b = b.parent()) {
+            Branch parent = b.parent();
+            if (parent == null || parent.timeline() != b.timeline()) {
+                promotions.add(
+                        new Lineage.Promotion(
+                                Timeline.of(b.timeline()),
+                                Lsn.of(parent == null ? 0 : b.forkAt()),
+                                b.promotedAt()));
+            }
+        }
+        return new Lineage(promotions.reversed());
     }
 
     static String name(Upstream upstream) {

@@ -2,6 +2,7 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
@@ -157,7 +158,9 @@ public final class PostgresPort implements PostgresControl {
                     case BOOTSTRAP -> DataFacts.Interrupted.BOOTSTRAP;
                     case null, default -> DataFacts.Interrupted.NOTHING;
                 },
-                false);
+                false,
+                data == null ? Lineage.UNKNOWN : Looks.lineage(data.branch),
+                data == null ? 0 : data.newestTimeline);
     }
 
     /// Reports missing WAL without any detection delay.

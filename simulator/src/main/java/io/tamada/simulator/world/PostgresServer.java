@@ -6,6 +6,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.simulator.baton.Reply;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -464,6 +465,13 @@ public final class PostgresServer {
         release();
     }
 
+    /// Starts a commit that is larger than all that the other clients write during a failover.
+    public void writeBulk() {
+        if (isWritable()) {
+            commit(between(200_000, 2_000_000), _ -> {});
+        }
+    }
+
     void forget(Replication r) {
         followers.remove(r);
         confirmedMore();
@@ -543,7 +551,8 @@ public final class PostgresServer {
                 () -> {
                     DataDirectory d = data();
                     world.oracle().promoting(this, d.branch, d.position);
-                    d.beginTimeline();
+                    d.beginTimeline(
+                            ChronoUnit.MICROS.between(Instant.EPOCH, machine.clock().wall()));
                     d.append(CHECKPOINT_BYTES);
                     d.state = ControlData.State.IN_PRODUCTION;
                     d.standbySignal = false;

@@ -220,6 +220,9 @@ final class PostgresTasks {
         if (server.phase() != Phase.STANDBY) {
             return failed("the server is not a standby");
         }
+        DataDirectory data = server.data();
+        promote.skipped()
+                .forEach(t -> data.newestTimeline = Math.max(data.newestTimeline, t.value()));
         server.promote();
         try {
             // The timeout applies only while the promotion makes no progress.

@@ -1,0 +1,22 @@
+package io.tamada.ha.model;
+
+import java.util.Locale;
+
+/// Why a member cannot be promoted at present. Patroni's `watchdog_failed` is set for any of them.
+public enum PromotionObstacle {
+    /// A required watchdog is unavailable.
+    WATCHDOG,
+    /// The storage is full or faulty.
+    STORAGE,
+    /// The data has diverged from the last leader's.
+    DIVERGED,
+    /// The server accepts no connections.
+    UNRESPONSIVE,
+    /// The member stays out of elections after a failed promotion.
+    BACKOFF;
+
+    /// Returns the name under which it is published.
+    public String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,337 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Timeline numbers are reserved before a promotion, and positions are compared only within a
+/// branch.
+class PromotionIdentityRulesTest {
+
+    private static final long FORK = 0x200;
+    private static final Lineage FIRST = Lineage.parse("1@0/0");
+    private static final Lineage EARLIER = Lineage.parse("1@0/0 2@0/200#10");
+    private static final Lineage LATER = Lineage.parse("1@0/0 2@0/200#20");
+    private static final Lineage THIRD = Lineage.parse("1@0/0 3@0/200#30");
+
+    private static Given on(Given member, Lineage lineage, long position) {
+        TimelineHistory history =
+                lineage.timeline() == 1
+                        ? TimelineHistory.EMPTY
+                        : given().history(FORK).view.history();
+        return member.postgres(Given.standby(lineage.timeline(), position, Upstream.none(), null))
+                .data(
+                        new DataFacts(
+                                Set.of(),
+                                history,
+                                DataFacts.Interrupted.NOTHING,
+                                false,
+                                lineage,
+                                lineage.timeline()));
+    }
+
+    private static Given candidate(Lineage lineage, long position) {
+        return on(given().nobodyLeads(), lineage, position);
+    }
+
+    private static Given reserved(Given member, int timeline, String by) {
+        ClusterStatus.Reservation reservation =
+                new ClusterStatus.Reservation(Timeline.of(timeline), MemberName.of(by));
+        return member.store(v -> v.status(member.view.status().withReservation(reservation)));
+    }
+
+    private static Given published(Given member, Lineage lineage) {
+        return member.history(FORK)
+                .store(v ->
+                        v.status(
+                                new ClusterStatus(
+                                        Lsn.of(1000), Map.of(), Set.of(), lineage, null)));
+    }
+
+    private static Given publishes(Given member, String other, Lineage lineage) {
+        return member.member(
+                other,
+                m ->
+                        m.timeline(Timeline.of(lineage.timeline()))
+                                .extra(
+                                        ConfigDocument.of(
+                                                Map.of(MemberStatus.LINEAGE, lineage.toString()))));
+    }
+
+    private static Given quorum(Given member, String leader, String voters, int quorum) {
+        return member.config("synchronous_mode", "quorum").sync(leader, voters, quorum);
+    }
+
+    private static List<Timeline> skipped(Turn turn) {
+        return ((PostgresTask.Promote) turn.begun(Rule.PROMOTE)).skipped();
+    }
+
+    // ---- reservation
+
+    @Test
+    void the_next_number_is_reserved_before_the_promotion() {
+        Turn turn = candidate(FIRST, 1000).iLead().turn();
+
+        assertThat(turn.after().view.status().reservation())
+                .isEqualTo(new ClusterStatus.Reservation(Timeline.of(2), Given.A));
+        assertThat(skipped(turn)).isEmpty();
+    }
+
+    @Test
+    void numbers_that_another_member_may_have_used_are_skipped() {
+        assertThat(skipped(reserved(candidate(FIRST, 1000).iLead(), 3, "b").turn()))
+                .containsExactly(Timeline.of(2), Timeline.of(3));
+        assertThat(skipped(published(candidate(FIRST, 1000).iLead(), THIRD).turn()))
+                .containsExactly(Timeline.of(2), Timeline.of(3));
+    }
+
+    @Test
+    void a_member_keeps_its_own_reservation_until_it_has_used_it() {
+        assertThat(
+                        skipped(
+                                reserved(candidate(FIRST, 1000).iLead(), 2, "a")
+                                        .turn()
+                                        .never(Rule.RESERVE_TIMELINE)))
+                .isEmpty();
+        reserved(candidate(EARLIER, 1000).iLead(), 2, "a").turn().passes(Rule.RESERVE_TIMELINE);
+    }
+
+    @Test
+    void there_is_no_promotion_without_a_reservation() {
+        candidate(FIRST, 1000)
+                .iLead()
+                .refuses(Rule.RESERVE_TIMELINE)
+                .turn()
+                .holds(Rule.TIMELINE_NOT_RESERVED);
+    }
+
+    @Test
+    void the_new_primary_replaces_the_reservation_with_its_lineage() {
+        ClusterStatus status =
+                reserved(candidate(THIRD, 1000).iLead().primary(3, 1000), 3, "a")
+                        .turn()
+                        .after()
+                        .view
+                        .status();
+
+        assertThat(status.reservation()).isNull();
+        assertThat(status.lineage()).isEqualTo(THIRD);
+    }
+
+    // ---- elections
+
+    @Test
+    void a_reserved_timeline_is_not_mistaken_for_a_restored_dcs() {
+        Supplier<Given> voter =
+                () ->
+                        quorum(candidate(EARLIER, 1000), "b", "ac", 1)
+                                .peer("c", standbyAt(900).lineage(EARLIER));
+
+        reserved(voter.get(), 2, "b").turn().passes(Rule.WIN_RACE);
+        voter.get().turn().holds(Rule.DCS_OUTDATED);
+    }
+
+    @Test
+    void a_member_on_a_skipped_timeline_is_behind_the_cluster() {
+        published(candidate(EARLIER, 9000), THIRD)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("behind the cluster timeline 3");
+    }
+
+    @Test
+    void more_wal_from_another_promotion_does_not_win() {
+        published(candidate(EARLIER, 9000), LATER)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("another promotion");
+        published(candidate(LATER, 1000), LATER)
+                .peer("c", standbyAt(9000).lineage(EARLIER))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void the_later_promotion_wins_if_the_dcs_shows_neither() {
+        candidate(EARLIER, 9000)
+                .history(FORK)
+                .peer("c", standbyAt(1000).lineage(LATER))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("began later");
+        candidate(LATER, 1000)
+                .history(FORK)
+                .peer("c", standbyAt(9000).lineage(EARLIER))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_member_outside_the_sync_key_must_have_the_wal_of_the_voters() {
+        Supplier<Given> outsider =
+                () -> reserved(quorum(candidate(LATER, 9000), "b", "c", 0), 3, "b");
+
+        outsider.get()
+                .peer("c", standbyAt(1000).lineage(EARLIER))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+        outsider.get()
+                .peer("c", standbyAt(FORK + 1).lineage(FIRST))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+        outsider.get().peer("c", standbyAt(FORK).lineage(FIRST)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_voter_does_not_wait_for_a_reserved_timeline_outside_the_sync_key() {
+        reserved(quorum(candidate(FIRST, 1000), "b", "a", 0), 3, "b")
+                .member("c", m -> m.timeline(Timeline.of(2)))
+                .peer("c", standbyAt(9000).lineage(EARLIER))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_voter_on_a_superseded_branch_votes_whatever_its_position() {
+        reserved(quorum(candidate(THIRD, 1000), "b", "ac", 1), 3, "b")
+                .peer("c", standbyAt(9000).lineage(EARLIER))
+                .turn()
+                .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_member_without_a_lineage_is_compared_by_position() {
+        published(candidate(LATER, 1000), LATER)
+                .peer("c", standbyAt(9000).timeline(2))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_successor_from_another_promotion_is_refused() {
+        on(given().iLead(), LATER, 1000)
+                .primary(2, 1000)
+                .switchover("a", "c")
+                .peer("c", standbyAt(9000).lineage(EARLIER))
+                .turn()
+                .never(Rule.HAND_OVER);
+    }
+
+    // ---- a peer that cannot be promoted
+
+    @ParameterizedTest
+    @EnumSource
+    void only_divergence_discounts_a_later_timeline(PromotionObstacle obstacle) {
+        Answers newer = standbyAt(9000).lineage(LATER).obstacle(obstacle);
+        Turn crashed =
+                given().leader("a")
+                        .down(ControlData.State.IN_PRODUCTION)
+                        .peer("b", newer)
+                        .peer("c", standbyAt(1000))
+                        .turn();
+        Turn stale =
+                candidate(FIRST, FORK)
+                        .config("synchronous_mode", true)
+                        .sync("b", "a", 0)
+                        .member("c", m -> m.timeline(Timeline.of(2)))
+                        .peer("c", newer)
+                        .turn();
+
+        if (obstacle == PromotionObstacle.DIVERGED) {
+            crashed.ends(Rule.START_CRASHED_PRIMARY);
+            stale.passes(Rule.WIN_RACE);
+        } else {
+            crashed.passes(Rule.SUPERSEDED).never(Rule.START_CRASHED_PRIMARY);
+            stale.holds(Rule.NOT_THE_HEALTHIEST);
+        }
+    }
+
+    @Test
+    void an_unexplained_watchdog_flag_does_not_mean_divergence() {
+        given().leader("a")
+                .down(ControlData.State.IN_PRODUCTION)
+                .peer("b", standbyAt(9000).timeline(2).watchdogFailed())
+                .turn()
+                .passes(Rule.SUPERSEDED);
+    }
+
+    // ---- following
+
+    @Test
+    void a_new_leader_is_followed_before_its_promotion_only_on_the_same_branch() {
+        Supplier<Given> standby =
+                () -> on(given(), LATER, 1000).member("b", m -> m.role(MemberRole.REPLICA));
+
+        publishes(standby.get(), "b", LATER).turn().passes(Rule.FOLLOW);
+        publishes(standby.get(), "b", EARLIER)
+                .turn()
+                .never(Rule.FOLLOW)
+                .holds(Rule.DIVERGENCE_UNKNOWN);
+    }
+
+    @Test
+    void data_from_another_promotion_is_kept_whatever_the_settings() {
+        Given standby =
+                publishes(on(given(), LATER, 1000), "b", EARLIER)
+                        .settings(me ->
+                                new MemberSettings(
+                                        me.name(),
+                                        me.apiUrl(),
+                                        me.connUrl(),
+                                        me.tags(),
+                                        true,
+                                        true,
+                                        true,
+                                        true,
+                                        true,
+                                        false));
+
+        Turn turn = standby.turn().never(Rule.FOLLOW).holds(Rule.DIVERGED_FOR_GOOD);
+        assertThat(Alarm.of(standby.observation(), turn.memory()))
+                .contains("different promotions", "tamadactl reinit");
+    }
+
+    @Test
+    void a_member_on_another_branch_is_neither_a_relay_nor_a_clone_source() {
+        Supplier<Given> cluster =
+                () ->
+                        publishes(publishes(given(), "b", THIRD), "c", EARLIER)
+                                .member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))));
+
+        assertThat(
+                        on(cluster.get(), FIRST, FORK)
+                                .tag("replicatefrom", "c")
+                                .turn()
+                                .ordered(Rule.FOLLOW))
+                .isEqualTo(new PostgresOrder.Follow(Given.upstreamOf("b"), false));
+        cluster.get()
+                .noData()
+                .turn()
+                .begins(Rule.CLONE, new PostgresTask.Clone(Given.upstreamOf("b"), false));
+    }
+}

@@ -1,0 +1,162 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.Timeline;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.server.ArchiveCommands;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The timeline history files in the WAL directory.
+///
+/// PostgreSQL finds the newest timeline, both to follow it and to number a promotion, by counting
+/// up until a history file is missing. A number that the cluster must not use therefore gets a
+/// *placeholder*: a valid history file whose timeline forks off before any WAL exists, so that no
+/// server can follow it.
+public final class HistoryFiles {
+
+    private static final String PLACEHOLDER = "1\t0/1\tnumber skipped by Tamada\n";
+
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+    private final DataDirectory data;
+
+    public HistoryFiles(DataDirectory data) {
+        this.data = data;
+    }
+
+    Path directory() {
+        return data.walDirectory();
+    }
+
+    private Path file(int timeline) {
+        return directory().resolve(String.format(Locale.ROOT, "%08X.history", timeline));
+    }
+
+    boolean exists(int timeline) {
+        return Files.exists(file(timeline));
+    }
+
+    /// Whether there is a history file that is not a placeholder.
+    boolean isReal(int timeline) {
+        try {
+            return !Arrays.equals(
+                    Files.readAllBytes(file(timeline)),
+                    PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /// Returns the timeline that PostgreSQL would call the latest, apart from the archive.
+    public int newest(int from) {
+        int newest = from;
+        while (exists(newest + 1)) {
+            newest++;
+        }
+        return newest;
+    }
+
+    /// Makes the next promotion pass over these numbers.
+    ///
+    /// Their files are archived too, because a recovery from the archive would otherwise stop
+    /// counting at the gap and miss every later timeline.
+    public void skip(PostgresInstance instance, List<Timeline> timelines)
+            throws IOException, InterruptedException {
+        for (Timeline timeline : timelines) {
+            int number = timeline.value();
+            boolean archived =
+                    restore(instance, TargetTimeline.setting(instance, "restore_command"), number);
+            if (!exists(number)) {
+                writePlaceholder(number);
+            }
+            if (!archived) {
+                Files.deleteIfExists(status(number, ".done"));
+                AtomicFile.write(
+                        status(number, ".ready"), "", AtomicFile.permissionsIn(data.root()));
+            }
+        }
+    }
+
+    private Path status(int timeline, String suffix) {
+        return directory().resolve("archive_status").resolve(file(timeline).getFileName() + suffix);
+    }
+
+    void writePlaceholder(int timeline) throws IOException {
+        AtomicFile.write(file(timeline), PLACEHOLDER, AtomicFile.permissionsIn(data.root()));
+    }
+
+    void removePlaceholder(int timeline) throws IOException {
+        if (exists(timeline) && !isReal(timeline)) {
+            Files.deleteIfExists(status(timeline, ".ready"));
+            Files.deleteIfExists(file(timeline));
+        }
+    }
+
+    /// Copies a history file from the archive.
+    ///
+    /// @return false if the archive does not have it or did not respond in time
+    boolean restore(PostgresInstance instance, String command, int timeline)
+            throws IOException, InterruptedException {
+        if (command.isBlank()) {
+            return false;
+        }
+        Path target = file(timeline);
+        Path temporary = target.resolveSibling(target.getFileName() + ".restoring");
+        try {
+            // Relative, as PostgreSQL passes it: commands rarely quote the path.
+            String line =
+                    ArchiveCommands.fill(
+                            command,
+                            String.valueOf(target.getFileName()),
+                            data.root().relativize(temporary).toString());
+            if (!instance.runner
+                            .run(Command.of("/bin/sh", "-c", line).in(data.root()), RESTORE_TIMEOUT)
+                            .succeeded()
+                    || !Files.exists(temporary)) {
+                return false;
+            }
+            AtomicFile.write(
+                    target, Files.readAllBytes(temporary), AtomicFile.permissionsIn(data.root()));
+            return true;
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /// Returns the highest timeline of any WAL segment; 0 if there is none.
+    int newestWithWal() throws IOException {
+        return segments()
+                .mapToInt(file ->
+                        Integer.parseUnsignedInt(String.valueOf(file.getFileName()), 0, 8, 16))
+                .max()
+                .orElse(0);
+    }
+
+    long segmentSize() throws IOException {
+        // A segment that is being restored or has just been removed is shorter.
+        return segments()
+                .mapToLong(file -> file.toFile().length())
+                .limit(4)
+                .filter(size -> size > 0)
+                .max()
+                .orElseThrow(() -> new IOException("no WAL segment in " + directory()));
+    }
+
+    private Stream<Path> segments() throws IOException {
+        return DataDirectory.entries(directory()).stream()
+                .filter(file -> SEGMENT.matcher(String.valueOf(file.getFileName())).matches());
+    }
+}

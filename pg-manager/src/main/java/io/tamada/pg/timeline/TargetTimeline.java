@@ -1,0 +1,211 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.server.PostgresInstance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Keeps a standby on the cluster's timelines.
+///
+/// A standby normally has `recovery_target_timeline = latest`, so that it follows a failover
+/// without a restart. That means the highest history file, and a trial restore or a lost primary
+/// may have left one that is not the cluster's. The standby is then *pinned* to the cluster's
+/// timeline. The setting is read only at startup, so it is restarted once when the cluster moves
+/// on.
+public final class TargetTimeline {
+
+    private static final System.Logger LOG = System.getLogger(TargetTimeline.class.getName());
+
+    private static final String SETTING = "recovery_target_timeline";
+    private static final String LATEST = "latest";
+
+    /// How long a standby may lack a WAL stream before a foreign timeline is taken for the cause.
+    private static final Duration STALLED = Duration.ofSeconds(10);
+
+    private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
+
+    private final TimeSource time;
+    private final AtomicBoolean restoring = new AtomicBoolean();
+    private volatile NavigableSet<Integer> cluster = new TreeSet<>();
+
+    /// The newest history file at the last start. No file up to it is a reason to restart again.
+    private volatile int considered;
+
+    // Used only by the probing thread.
+    private Deadline stalledAfter;
+    private Deadline nextRestore;
+    private boolean outdated;
+
+    public TargetTimeline(TimeSource time) {
+        this.time = time;
+        stalledAfter = Deadline.after(time, STALLED);
+        nextRestore = Deadline.after(time, Duration.ZERO);
+    }
+
+    /// @param timelines the cluster's timelines; empty if unknown
+    public void expect(Set<Timeline> timelines) {
+        cluster =
+                timelines.stream()
+                        .map(Timeline::value)
+                        .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isForeign(int timeline) {
+        NavigableSet<Integer> known = cluster;
+        return known.lower(timeline) != null && !known.contains(timeline);
+    }
+
+    /// Returns the settings with which a stopped standby follows the cluster.
+    public RecoverySettings forStart(
+            PostgresInstance instance, RecoverySettings recovery, ControlData control)
+            throws IOException, InterruptedException {
+        HistoryFiles files = new HistoryFiles(instance.data);
+        // Received WAL is never ignored: the DCS may be older than the data.
+        int own = Math.max(control.latestTimeline().value(), files.newestWithWal());
+        fetch(instance, recovery.parameters().getOrDefault("restore_command", ""), own);
+        considered = files.newest(own);
+        String target = choose(files, own);
+        if (!target.equals(LATEST)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Timeline {0} has a history file but does not belong to this cluster: following timeline {1} instead",
+                    Integer.toString(considered),
+                    target);
+        }
+        return recovery.with(SETTING, target);
+    }
+
+    /// Returns the settings for a running standby, which keeps the target that it was started with.
+    public static RecoverySettings asStarted(PostgresInstance instance, RecoverySettings recovery) {
+        int pinned = pinned(instance);
+        return pinned == 0 ? recovery : recovery.with(SETTING, Integer.toString(pinned));
+    }
+
+    /// Brings the history files after `own` up to date with the archive and the cluster.
+    private void fetch(PostgresInstance instance, String command, int own)
+            throws IOException, InterruptedException {
+        HistoryFiles files = new HistoryFiles(instance.data);
+        for (int timeline = own + 1; ; timeline++) {
+            if (!isForeign(timeline)) {
+                files.removePlaceholder(timeline);
+            }
+            if (!files.exists(timeline) && !files.restore(instance, command, timeline)) {
+                return;
+            }
+            if (isForeign(timeline)) {
+                // The file may be removed from the archive, and the number then used by the
+                // cluster.
+                files.writePlaceholder(timeline);
+            }
+        }
+    }
+
+    private String choose(HistoryFiles files, int own) {
+        int newest = files.newest(own);
+        int target = newest;
+        while (target > own && (isForeign(target) || !files.isReal(target))) {
+            target--;
+        }
+        return target == newest ? LATEST : Integer.toString(target);
+    }
+
+    /// Checks the target of a probed standby. If it needs a restart, the result does not show the
+    /// configured upstream, so that the policy orders it again.
+    public LocalPostgres checked(PostgresInstance instance, LocalPostgres seen) {
+        boolean inRecovery =
+                seen instanceof LocalPostgres.Standby
+                        || (seen instanceof LocalPostgres.Starting s && s.standby());
+        if (!(seen instanceof LocalPostgres.Standby standby) || standby.isStreaming()) {
+            stalledAfter = Deadline.after(time, STALLED);
+        }
+        boolean streams = seen instanceof LocalPostgres.Standby standby && standby.isStreaming();
+        Timeline own = seen.timeline();
+        outdated = inRecovery && !streams && own != null && isOutdated(instance, own.value());
+        return switch (seen) {
+            case LocalPostgres.Standby s when outdated ->
+                    new LocalPostgres.Standby(
+                            s.server(),
+                            s.received(),
+                            s.replayed(),
+                            s.replayedAt(),
+                            s.replayPaused(),
+                            s.replicationState(),
+                            null,
+                            s.sourceEnd());
+            case LocalPostgres.Starting s when outdated ->
+                    new LocalPostgres.Starting(s.control(), true, Upstream.none(), s.elapsed());
+            default -> seen;
+        };
+    }
+
+    /// Whether the last probe found a standby that follows the cluster only after a restart.
+    public boolean needsRestart() {
+        return outdated;
+    }
+
+    private boolean isOutdated(PostgresInstance instance, int own) {
+        HistoryFiles files = new HistoryFiles(instance.data);
+        int pinned = pinned(instance);
+        if (pinned == 0) {
+            // PostgreSQL may have chosen such a timeline already, and then never leaves it.
+            return stalledAfter.hasPassed()
+                    && IntStream.rangeClosed(Math.max(own, considered) + 1, files.newest(own))
+                            .anyMatch(t -> isForeign(t) && files.isReal(t));
+        }
+        if (cluster.isEmpty() || cluster.higher(pinned) != null) {
+            fetchInBackground(instance, pinned);
+        }
+        return IntStream.rangeClosed(pinned + 1, files.newest(pinned))
+                .anyMatch(t -> !isForeign(t) && files.isReal(t));
+    }
+
+    /// A pinned server does not look for new timelines in the archive.
+    private void fetchInBackground(PostgresInstance instance, int pinned) {
+        if (!nextRestore.hasPassed() || !restoring.compareAndSet(false, true)) {
+            return;
+        }
+        nextRestore = Deadline.after(time, RESTORE_INTERVAL);
+        Thread.ofVirtual()
+                .name("restore-history")
+                .start(() -> {
+                    try {
+                        fetch(instance, setting(instance, "restore_command"), pinned);
+                    } catch (IOException e) {
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "Could not restore a timeline history file: {0}",
+                                e.toString());
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    } finally {
+                        restoring.set(false);
+                    }
+                });
+    }
+
+    /// Returns the timeline in the configuration file; 0 if it is not a number.
+    private static int pinned(PostgresInstance instance) {
+        String value = setting(instance, SETTING);
+        return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0;
+    }
+
+    /// Returns a recovery setting as the agent wrote it; empty if there is none.
+    static String setting(PostgresInstance instance, String name) {
+        return instance.data.version().atLeast(120_000)
+                ? Objects.requireNonNullElse(instance.files.written(name), "")
+                : instance.files.recoverySetting(name);
+    }
+}
