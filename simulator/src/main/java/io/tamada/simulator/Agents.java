@@ -5,6 +5,7 @@ import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.Watchdog;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// Starts the production engine on simulated hosts, and restarts it when it exits.
@@ -45,11 +47,17 @@ final class Agents implements Supervisor {
     private final Variant variant;
     private final ClusterDecoder decoder = new ClusterDecoder();
     private final Set<String> stopped = new TreeSet<>();
+    private BiConsumer<Machine, Decision> listener = (_, _) -> {};
 
     Agents(World world, ClusterSetup setup, Variant variant) {
         this.world = world;
         this.setup = setup;
         this.variant = variant;
+    }
+
+    /// Sets the listener that sees each decision before it is carried out.
+    void onDecision(BiConsumer<Machine, Decision> listener) {
+        this.listener = listener;
     }
 
     @Override
@@ -133,7 +141,12 @@ final class Agents implements Supervisor {
                 .time(time)
                 .threads(process)
                 .mailboxes(() -> new SimMailbox(world.scheduler(), machine.clock()))
-                .policy(told(machine, variant.policy()))
+                .policy(
+                        told(machine, variant.policy())
+                                .andThen(step -> {
+                                    listener.accept(machine, step.decision());
+                                    return step;
+                                }))
                 .config(setup.config())
                 .build();
     }

@@ -14,6 +14,7 @@ import io.tamada.simulator.invariant.OneWritablePrimary;
 import io.tamada.simulator.invariant.ServingPrimaryStays;
 import io.tamada.simulator.invariant.SwitchoverLosesNothing;
 import io.tamada.simulator.invariant.TimelineGrows;
+import io.tamada.simulator.invariant.TimelineUnique;
 import io.tamada.simulator.invariant.WaitsEnd;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
@@ -32,6 +33,7 @@ final class Invariants {
                         new GuardStandsDown(judgement),
                         new GuardIsLastResort(judgement, faults::excuses),
                         new TimelineGrows(judgement),
+                        new TimelineUnique(judgement),
                         new SwitchoverLosesNothing(judgement),
                         new BeliefsAreChecked(judgement),
                         new NoConfirmedCommitLost(judgement),

@@ -1,5 +1,6 @@
 package io.tamada.simulator;
 
+import io.tamada.ha.model.MemberName;
 import io.tamada.simulator.baton.BatonScheduler;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
@@ -45,6 +46,7 @@ public final class Simulation {
     private final Clients clients;
     private final Liveness liveness;
     private final Epilogue epilogue;
+    private final TransitionFaults transitions;
 
     /// @param members the number of members; 0 lets the seed choose
     public Simulation(long seed, int members, double hours, Variant variant, Story story) {
@@ -69,6 +71,8 @@ public final class Simulation {
         Invariants.watch(world, judgement, faults, setup);
         this.liveness = new Liveness(world, clients, judgement, operators, setup);
         this.epilogue = new Epilogue(world, judgement, faults, clients, PAUSE, setup);
+        this.transitions = new TransitionFaults(world, faults, setup);
+        agents.onDecision(transitions::decided);
     }
 
     static Logger silenced() {
@@ -125,7 +129,12 @@ public final class Simulation {
             return;
         }
         while (scheduler.nowNanos() < lengthNanos) {
-            episode();
+            Machine leader = liveness.leader();
+            if (leader != null && scheduler.random().nextInt(3) == 0) {
+                transition(leader);
+            } else {
+                episode();
+            }
             faults.heal();
             if (!recovered()) {
                 return;
@@ -170,6 +179,26 @@ public final class Simulation {
             }
         }
         pass(seconds + random.nextInt(3 * setup.ttlSeconds()));
+    }
+
+    /// Runs an episode of faults aimed at a change of leader. Afterwards the leader that `/sync`
+    /// names sometimes stays away, because a cluster must not depend on its return.
+    private void transition(Machine leader) {
+        transitions.begin(leader);
+        until(6L * setup.ttlSeconds(), transitions::isOver);
+        transitions.end();
+        pass(2L * setup.ttlSeconds() + 10);
+        MemberName last = judgement.view().sync().value().leader();
+        Machine lost = last == null ? null : world.machine(last.value());
+        if (lost != null && !lost.isPowered()) {
+            faults.heal();
+            lost.takeOutOfService();
+            if (!until(RECOVERY_SECONDS + 6L * setup.ttlSeconds(), liveness::hasLeader)
+                    && liveness.votersCanTakeOver(lost)) {
+                judgement.violated("VotersTakeOver", liveness.whatIsMissing());
+            }
+            lost.putIntoService();
+        }
     }
 
     private boolean recovered() {

@@ -45,6 +45,7 @@ final class TrustingMutants {
                                                                 ? b
                                                                 : b.status(ClusterStatus.UNKNOWN))),
                 new TrustsFoundKey(),
+                new WithoutIdentity(Variant.PRODUCTION),
                 replacing(
                         "override-unseen",
                         "/sync keeps its standbys while commits do not wait for them",

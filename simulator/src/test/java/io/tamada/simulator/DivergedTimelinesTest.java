@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// timeline. The next primary uses the same timeline ID for different WAL, and neither streaming
 /// replication nor `pg_rewind` can tell the two branches apart.
 ///
+/// This takes members that do not reserve timeline numbers, such as Patroni or an earlier release.
 /// In all tests `a` is the first primary and `b` writes the branch that is lost.
 class DivergedTimelinesTest {
 
@@ -56,7 +57,8 @@ class DivergedTimelinesTest {
         Map<String, Tags> tags =
                 Map.of("b", PREFERRED, "d", new Tags(Map.of("replicatefrom", "b")));
         return Scenario.of(
-                variant, Scenario.setup(List.of(members), Map.of(), tags, cloneDiverged));
+                new WithoutIdentity(variant),
+                Scenario.setup(List.of(members), Map.of(), tags, cloneDiverged));
     }
 
     /// `b` is partitioned during its promotion, acknowledges commits and loses power.
@@ -106,7 +108,7 @@ class DivergedTimelinesTest {
         assertThat(s.primary()).isEqualTo("a");
         assertThat(s.decisions("b", Rule.CLONE_DIVERGED)).isNotEmpty();
         assertThat(s.data("b").branch()).isSameAs(current);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
     }
 
     /// `b` and then `c` are promoted at the same position, so their history files are identical.
@@ -131,7 +133,7 @@ class DivergedTimelinesTest {
         assertThat(s.primary()).isEqualTo("c");
         assertThat(s.decisions("b", Rule.CLONE_DIVERGED)).isNotEmpty();
         assertThat(s.data("b").branch()).isSameAs(current);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
     }
 
     /// The agent is shut down as its promotion completes. The server acknowledges commits during
@@ -156,7 +158,7 @@ class DivergedTimelinesTest {
         assertThat(s.recovers()).isTrue();
         assertThat(s.decisions("b", Rule.CLONE_DIVERGED)).isNotEmpty();
         assertThat(s.data("b").branch()).isSameAs(current);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
     }
 
     @Test
@@ -164,7 +166,7 @@ class DivergedTimelinesTest {
         Scenario s = cluster(Mutants.named("divergence-unseen"), true, "a", "b", "c");
         losePrimary(s);
         writeOneTimelineTwice(s);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
         s.passTtls(1);
         assertThat(s.broken()).contains("TimelineGrows");
     }
@@ -195,7 +197,7 @@ class DivergedTimelinesTest {
         assertThat(s.data("b").branch()).isSameAs(current);
         assertThat(s.decisions("b", Rule.REWIND)).isEmpty();
         assertThat(s.decisions("b", Rule.CLONE_DIVERGED)).isEmpty();
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
     }
 
     /// `b` knows that it has diverged, and `d` is configured to replicate from it. The DCS becomes
@@ -243,7 +245,7 @@ class DivergedTimelinesTest {
 
         assertThat(s.recovers()).isTrue();
         assertThat(s.data(s.primary()).branch().lineage()).contains(current);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
     }
 
     @Test
@@ -271,7 +273,7 @@ class DivergedTimelinesTest {
         s.pass(Duration.ofSeconds(15));
         s.happens(new Fault.PowerOff("c"));
         s.passTtls(4);
-        assertThat(s.broken()).isEmpty();
+        assertThat(s.broken()).containsExactly("TimelineUnique");
         assertThat(s.data(s.primary()).branch().lineage()).contains(current);
     }
 }

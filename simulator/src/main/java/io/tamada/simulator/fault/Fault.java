@@ -54,6 +54,9 @@ public sealed interface Fault {
     /// A promotion never ends recovery.
     record HangPromotion(String machine) implements Fault {}
 
+    /// A client writes a large transaction, if the server accepts writes.
+    record BulkWrite(String machine) implements Fault {}
+
     /// PostgreSQL removes WAL that standbys may still need.
     record RemoveLog(String machine) implements Fault {}
 

@@ -116,6 +116,7 @@ public final class FaultInjector {
                     Fault.HangPromotion _ ->
                     obstruct(fault, true);
             case Fault.SmartShutdown(String name) -> machine(name).postgres().stopSmart();
+            case Fault.BulkWrite(String name) -> machine(name).postgres().writeBulk();
             case Fault.RemoveLog(String name) -> machine(name).postgres().removeLog();
             case Fault.CutFromStore(String name, Direction direction) ->
                     cut(name, Network.STORE, direction, true);
@@ -245,6 +246,7 @@ public final class FaultInjector {
                     Fault.RestoreStore _,
                     Fault.OverrideSyncNames _,
                     Fault.RemoveLog _,
+                    Fault.BulkWrite _,
                     Fault.LoseLeaderKey _,
                     Fault.AddMember _,
                     Fault.Switchover _,

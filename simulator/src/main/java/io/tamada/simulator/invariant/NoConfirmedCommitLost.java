@@ -58,6 +58,8 @@ public final class NoConfirmedCommitLost extends Watching {
     public void promoting(PostgresServer server, Branch branch, long position) {
         judgement().countFailover();
         judge(server, branch, position, "was promoted");
+        // Each leader has its own time to publish a position.
+        samples.clear();
     }
 
     /// A server that starts as a primary without a promotion must have every commit too.
@@ -125,7 +127,6 @@ public final class NoConfirmedCommitLost extends Watching {
                                 + " are allowed");
             }
         }
-        samples.clear();
     }
 
     private void lost(PostgresServer server, String how) {

@@ -4,20 +4,17 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.PostgresServer;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Invariant 4: a leader continues the cluster's history. It has no WAL outside the last
-/// acknowledged history, no timeline number is used twice, and no standby streams from a different
-/// history.
+/// acknowledged history, and no standby streams from a different history.
 ///
 /// A leader that lost the DCS right after its promotion has written on a timeline that no other
-/// member could know. If the next leader uses the same number, [NoConfirmedCommitLost] checks the
-/// loss, and members distinguish the two timelines by their first WAL records.
+/// member could follow. The next leader may abandon it, and [NoConfirmedCommitLost] checks the
+/// loss.
+
 public final class TimelineGrows extends Watching {
 
-    private final Map<Integer, Branch> byNumber = new HashMap<>();
     private @Nullable Branch history;
     private @Nullable Branch forgiven;
     private long begunNanos;
@@ -62,9 +59,7 @@ public final class TimelineGrows extends Watching {
             // successor.
             return;
         }
-        if (known != null && known == forgiven) {
-            byNumber.remove(known.timeline());
-        }
+
         begunNanos = now;
         lastNanos = now;
         if (known != null
@@ -82,16 +77,6 @@ public final class TimelineGrows extends Watching {
             }
         }
         history = branch;
-        // PostgreSQL picks the number from the timelines that it knows, and an operator's candidate
-        // may know fewer than other members.
-        Branch before = byNumber.put(branch.timeline(), branch);
-        if (before != null && before != branch && !judgement().isLossAcceptedOn(server.machine())) {
-            violated(
-                    "timeline "
-                            + branch.timeline()
-                            + " was written twice, the second time by "
-                            + server.machine().name());
-        }
     }
 
     /// Whether the branch was written for less than `ttl` and its timeline is not in the DCS.
