@@ -80,18 +80,16 @@ public final class Configuration {
             if (recovery != null && !standby && recovery.endsByItself()) {
                 parameters = parameters.withoutHotStandby();
             }
-            instance.files.writeRecoveryMarks(recovery, standby, version);
+            RecoverySettings targeted =
+                    standby && recovery != null && control != null
+                            ? target.forStart(instance, recovery, control.control())
+                            : recovery;
+            instance.files.writeRecoveryMarks(targeted, standby, version);
             if (recovery == null) {
                 // writeAll removes it only for a server in recovery.
                 removeSyncOverride(instance);
             }
-            writeAll(
-                    instance,
-                    role,
-                    parameters,
-                    standby && recovery != null && control != null
-                            ? target.forStart(instance, recovery, control.control())
-                            : recovery);
+            writeAll(instance, role, parameters, targeted);
             recordStart(parameters);
             return parameters;
         } finally {
