@@ -37,7 +37,7 @@ public final class HistoryFiles {
         this.data = data;
     }
 
-    Path directory() {
+    private Path directory() {
         return data.walDirectory();
     }
 
@@ -145,14 +145,14 @@ public final class HistoryFiles {
                 .orElse(0);
     }
 
-    long segmentSize() throws IOException {
-        // A segment that is being restored or has just been removed is shorter.
-        return segments()
-                .mapToLong(file -> file.toFile().length())
-                .limit(4)
-                .filter(size -> size > 0)
-                .max()
-                .orElseThrow(() -> new IOException("no WAL segment in " + directory()));
+    /// Returns the size of a WAL segment; 0 if none can be found.
+    long segmentSize() {
+        try {
+            // A segment that is being restored or has just been removed is shorter.
+            return segments().limit(4).mapToLong(file -> file.toFile().length()).max().orElse(0);
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     private Stream<Path> segments() throws IOException {

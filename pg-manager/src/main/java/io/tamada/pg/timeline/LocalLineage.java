@@ -40,10 +40,13 @@ public final class LocalLineage {
         Timeline timeline = seen.timeline();
         LocalPostgres.Server server = seen.running();
         Run known = run;
-        if (server != null
-                && timeline != null
+        boolean sameRun =
+                server == null
+                        ? seen instanceof LocalPostgres.Stopping
+                        : known != null && known.start().equals(server.postmasterStart());
+        if (sameRun
                 && known != null
-                && known.start().equals(server.postmasterStart())
+                && timeline != null
                 && known.lineage().timeline() == timeline.value()) {
             return known.lineage();
         }
@@ -70,7 +73,7 @@ public final class LocalLineage {
         if (history == null) {
             return Lineage.UNKNOWN;
         }
-        HistoryFiles files = new HistoryFiles(data);
+        long segmentSize = new HistoryFiles(data).segmentSize();
         Lineage stored = stored(data);
         List<Lineage.Promotion> promotions = new ArrayList<>();
         Lsn start = Lsn.ZERO;
@@ -82,14 +85,17 @@ public final class LocalLineage {
         return new Lineage(
                 new Lineage(promotions)
                         .recent().promotions().stream()
-                                .map(p -> identified(p, files, stored))
+                                .map(p -> identified(p, data, segmentSize, stored))
                                 .toList());
     }
 
     private static Lineage.Promotion identified(
-            Lineage.Promotion start, HistoryFiles files, Lineage stored) {
+            Lineage.Promotion start, DataDirectory data, long segmentSize, Lineage stored) {
         long id =
-                start.at().isZero() ? 0 : PromotionRecord.time(files, start.timeline(), start.at());
+                start.at().isZero() || Long.bitCount(segmentSize) != 1
+                        ? 0
+                        : PromotionRecord.time(
+                                data.walDirectory(), segmentSize, start.timeline(), start.at());
         return id != 0
                 ? new Lineage.Promotion(start.timeline(), start.at(), id)
                 : stored.promotions().stream()

@@ -35,10 +35,10 @@ final class PromotionRecord {
     private PromotionRecord() {}
 
     /// Returns the time of the promotion; 0 if the record is not in the WAL directory.
-    static long time(HistoryFiles files, Timeline timeline, Lsn start) {
+    static long time(Path directory, long segmentSize, Timeline timeline, Lsn start) {
         ByteBuffer wal;
         try {
-            wal = read(files, timeline, start);
+            wal = read(directory, segmentSize, timeline, start);
         } catch (IOException e) {
             return 0;
         }
@@ -72,17 +72,15 @@ final class PromotionRecord {
     }
 
     /// Returns the WAL from `start` without its page headers, as far as it exists.
-    private static ByteBuffer read(HistoryFiles files, Timeline timeline, Lsn start)
+    private static ByteBuffer read(Path directory, long size, Timeline timeline, Lsn start)
             throws IOException {
-        long size = files.segmentSize();
         ByteBuffer wal = ByteBuffer.allocate(SEARCHED).order(ByteOrder.nativeOrder());
         long position = start.value();
         while (wal.hasRemaining()) {
             if (position % PAGE == 0) {
                 position += position % size == 0 ? SEGMENT_HEADER : PAGE_HEADER;
             }
-            Path segment =
-                    files.directory().resolve(WalSegment.name(timeline, Lsn.of(position), size));
+            Path segment = directory.resolve(WalSegment.name(timeline, Lsn.of(position), size));
             if (!Files.exists(segment)) {
                 break;
             }
