@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two programs, each with the distribution's configuration: the machine has the cluster's address
-/// while its member leads.
+/// With the distribution's configuration for vip-manager, the host has the cluster's address while
+/// its member leads. keepalived's configuration needs root, so `dev/package-test` runs it.
 @Tag("integration")
 @Tag("full")
 class VirtualAddressTest {
@@ -49,35 +49,6 @@ class VirtualAddressTest {
                     --dcs-type="$VIP_TYPE" --dcs-endpoints="$VIP_ENDPOINT" --netmask="$VIP_MASK"
                 """
                         .formatted(vipManager));
-
-        theAddressIsWhereThePrimaryIs();
-    }
-
-    @Test
-    void keepalivedFollowsTheHealthCheck() throws Exception {
-        Path keepalived = Programs.unpacked("keepalived", "bin/keepalived");
-        // There is one user in that network, who can't change his groups, and the system's files
-        // belong to none that he knows, so that keepalived would think them open to anybody.
-        write(
-                "keepalived.conf",
-                Files.readString(INTEGRATIONS.resolve("keepalived/keepalived.conf"))
-                        .replace("enable_script_security", "")
-                        .replace("script_user nobody", "script_user root"));
-        write("groups.c", "int setgroups(void) { return 0; }");
-        write(
-                "start",
-                """
-                cc -shared -fPIC -w -o groups.so groups.c
-                LD_PRELOAD=$PWD/groups.so exec '%s' --vrrp --dont-fork --log-console --use-file=keepalived.conf \
-                    --pid=keepalived.pid --vrrp_pid=vrrp.pid
-                """
-                        .formatted(keepalived));
-
-        theAddressIsWhereThePrimaryIs();
-    }
-
-    /// Beside a program that the script `start` runs.
-    private void theAddressIsWhereThePrimaryIs() throws Exception {
         Path etcd = Programs.unpacked("etcd", "usr/bin/etcd");
         assumeTrue(run(APART, "ip", "link").isEmpty(), "networks of one's own aren't allowed here");
         write(
