@@ -73,8 +73,22 @@ public final class Member {
                         Map.of(
                                 "dcs",
                                 dynamic.root(),
+                                "post_bootstrap",
+                                createApplication(programs),
                                 "initdb",
                                 List.of(Map.of("encoding", "UTF8"), Map.of("locale", "C"))));
+    }
+
+    /// The agent appends the connection string to this command.
+    private static String createApplication(Path programs) {
+        return """
+        "%1$s" -Xq -v ON_ERROR_STOP=1 -c "CREATE USER %2$s PASSWORD '%3$s'" \
+        -c "CREATE DATABASE %2$s OWNER %2$s" -d\
+        """
+                .formatted(
+                        programs.resolve("psql"),
+                        PostgresCluster.APPLICATION,
+                        PostgresCluster.PASSWORD);
     }
 
     private Map<String, Object> settings(Path directory, Path programs) {

@@ -31,14 +31,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 ///
 /// @Test
 /// void ordersSurviveTheLossOfTheDatabaseServer() {
-///     // … orders through CLUSTER.jdbcUrl() …
+///     // … orders through CLUSTER.applicationUrl() …
 ///     CLUSTER.primary().kill();
 ///     // … more orders …
 /// }
 /// ```
 ///
-/// With a static field, all tests of a class share one cluster. The PostgreSQL executables must be
-/// on the `PATH` or in Debian's location, and the tests must not run as root.
+/// With a static field, all tests of a class and its nested classes share one cluster. The
+/// PostgreSQL executables must be on the `PATH` or in Debian's location, and the tests must not run
+/// as root.
 public final class PostgresCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
 
     /// The name of the superuser.
@@ -47,12 +48,18 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     /// The password of the superuser.
     public static final String PASSWORD = "of-the-tests";
 
+    /// The name of the application's user and of the database that it owns.
+    static final String APPLICATION = "app";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final int size;
     private final String synchronousMode;
     private List<Member> members = List.of();
     private @Nullable Path directory;
+
+    /// The ID of the test class for which JUnit started the cluster.
+    private volatile @Nullable String owner;
 
     private PostgresCluster(int size, String synchronousMode) {
         this.size = size;
@@ -78,12 +85,19 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        start();
+        // JUnit also calls the extensions of a class for each of its nested classes.
+        if (owner == null) {
+            start();
+            owner = context.getUniqueId();
+        }
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        close();
+        if (context.getUniqueId().equals(owner)) {
+            owner = null;
+            close();
+        }
     }
 
     /// Creates the cluster, and waits until one member accepts writes and all others are streaming.
@@ -159,17 +173,29 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         return members.stream().filter(Member::isPrimary).findFirst();
     }
 
-    /// Returns a multi-host JDBC URL that connects to the primary, including the user and the
-    /// password. It stays valid after a failover or switchover.
+    /// Returns a multi-host JDBC URL that connects to the primary as `app`, an ordinary user who
+    /// owns the database `app`. It includes the password, and stays valid after a failover or
+    /// switchover.
+    public String applicationUrl() {
+        return url(APPLICATION);
+    }
+
+    /// Like [#applicationUrl()], for the superuser and the database `postgres`.
     public String jdbcUrl() {
+        return url(USER);
+    }
+
+    private String url(String userAndDatabase) {
         return members.stream()
                 .map(member -> "127.0.0.1:" + member.port())
                 .collect(
                         Collectors.joining(
                                 ",",
                                 "jdbc:postgresql://",
-                                "/postgres?user="
-                                        + USER
+                                "/"
+                                        + userAndDatabase
+                                        + "?user="
+                                        + userAndDatabase
                                         + "&password="
                                         + PASSWORD
                                         + "&targetServerType=primary&hostRecheckSeconds=1&connectTimeout=10"));

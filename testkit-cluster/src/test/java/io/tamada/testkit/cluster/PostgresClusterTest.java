@@ -10,6 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -47,13 +48,36 @@ class PostgresClusterTest {
         }
     }
 
+    /// Whichever of the two nested classes runs second needs the cluster to survive the first.
+    @Nested
+    class TheApplication {
+        @Test
+        void ownsItsDatabase() throws SQLException {
+            assertThat(execute(CLUSTER.applicationUrl(), "CREATE TABLE items (n int)")).isTrue();
+        }
+    }
+
+    @Nested
+    class TheSuperuser {
+        @Test
+        void isTheOnlyOneWhoCreatesUsers() throws SQLException {
+            assertThatThrownBy(() -> execute(CLUSTER.applicationUrl(), "CREATE USER other"))
+                    .hasMessageContaining("permission denied");
+            assertThat(execute("CREATE USER other")).isTrue();
+        }
+    }
+
     @Test
     void aClusterHasAtLeastOneMember() {
         assertThatThrownBy(() -> PostgresCluster.ofMembers(0)).hasMessageContaining("1 to 9");
     }
 
     private static boolean execute(String sql) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(CLUSTER.jdbcUrl());
+        return execute(CLUSTER.jdbcUrl(), sql);
+    }
+
+    private static boolean execute(String url, String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
             return true;
