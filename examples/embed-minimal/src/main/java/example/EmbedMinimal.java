@@ -17,26 +17,42 @@ public final class EmbedMinimal {
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]).toAbsolutePath();
         int port = Integer.parseInt(arguments[2]);
-        try (TamadaNode node = TamadaNode.builder()
-                .set("scope", "embedded")
-                .set("name", "one")
-                .set("restapi", address(port + 1))
-                .set("raft.self_addr", "127.0.0.1:" + (port + 2))
-                .set("raft.data_dir", directory.resolve("dcs"))
-                .set("bootstrap.dcs.ttl", 30)
-                .set("postgresql", address(port))
-                .set("postgresql.data_dir", directory.resolve("data"))
-                .set("postgresql.bin_dir", arguments[1])
-                .set("postgresql.pgpass", directory.resolve("pgpass"))
-                .set("postgresql.parameters.unix_socket_directories", directory)
-                .set("postgresql.authentication.superuser", login("postgres"))
-                .set("postgresql.authentication.replication", login("replicator"))
-                .start()) {
-            node.listen(_ -> System.out.println(
-                    node.status().primary() ? "writes go to 127.0.0.1:" + port : node.status()));
+        try (TamadaNode node =
+                TamadaNode.builder()
+                        .set("scope", "embedded")
+                        .set("name", "one")
+                        .set("restapi", address(port + 1))
+                        .set("raft.self_addr", "127.0.0.1:" + (port + 2))
+                        .set("raft.data_dir", directory.resolve("dcs"))
+                        .set("bootstrap.dcs.ttl", 30)
+                        .set(
+                                "bootstrap.post_bootstrap",
+                                createApplicationUser(Path.of(arguments[1])))
+                        .set("postgresql", address(port))
+                        .set("postgresql.data_dir", directory.resolve("data"))
+                        .set("postgresql.bin_dir", arguments[1])
+                        .set("postgresql.pgpass", directory.resolve("pgpass"))
+                        .set("postgresql.parameters.unix_socket_directories", directory)
+                        .set("postgresql.authentication.superuser", login("postgres"))
+                        .set("postgresql.authentication.replication", login("replicator"))
+                        .start()) {
+            node.listen(_ ->
+                    System.out.println(
+                            node.status().primary()
+                                    ? "writes go to 127.0.0.1:" + port
+                                    : node.status()));
             System.in.readAllBytes();
         }
         System.out.println("closed");
+    }
+
+    /// Applications log in as an ordinary user. The node appends the connection string.
+    private static String createApplicationUser(Path programs) {
+        return '"'
+                + programs.resolve("psql").toString()
+                + '"'
+                + " -Xq -v ON_ERROR_STOP=1 -c \"CREATE USER app PASSWORD 'of-the-application'\""
+                + " -c \"CREATE DATABASE app OWNER app\" -d";
     }
 
     private static Map<String, String> address(int port) {

@@ -29,7 +29,7 @@ class OrdersTest {
             withRetries("INSERT INTO orders VALUES (" + id + ") ON CONFLICT DO NOTHING");
         }
 
-        try (Connection connection = DriverManager.getConnection(DATABASE.jdbcUrl());
+        try (Connection connection = DriverManager.getConnection(DATABASE.applicationUrl());
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT count(*) FROM orders")) {
             rows.next();
@@ -40,7 +40,7 @@ class OrdersTest {
     /// Retries a statement, as an application must. The statement has to be idempotent.
     private static void withRetries(String sql) throws Exception {
         for (int tries = 0; ; tries++) {
-            try (Connection connection = DriverManager.getConnection(DATABASE.jdbcUrl());
+            try (Connection connection = DriverManager.getConnection(DATABASE.applicationUrl());
                     Statement statement = connection.createStatement()) {
                 statement.execute(sql);
                 return;
