@@ -48,6 +48,7 @@
     <module>rest-api</module>
     <module>citus</module>
     <module>node</module>
+    <module>jdbc</module>
     <module>client</module>
     <module>testkit-cluster</module>
     <module>agent-cli</module>
@@ -57,6 +58,7 @@
     <module>harness</module>
     <module>dev</module>
     <module>examples/backends</module>
+    <module>examples/jdbc-pool</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>
     <module>examples/cluster-observer</module>
@@ -109,6 +111,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.5</snappy.version>
+    <spring.version>6.2.19</spring.version>
   </properties>
 
   <dependencyManagement>
@@ -174,6 +177,46 @@
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
         <version>${hikari.version}</version>
+      </dependency>
+
+      <!-- Only for compiling and testing the JDBC driver. -->
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-context</artifactId>
+        <version>${spring.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-beans</artifactId>
+        <version>${spring.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-core</artifactId>
+        <version>${spring.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-jcl</artifactId>
+        <version>${spring.version}</version>
       </dependency>
 
       <!-- DCS client libraries. -->

@@ -57,7 +57,8 @@ class ArchitectureTest {
                                     "pg-manager",
                                     "rest-api",
                                     "citus")),
-                    Map.entry("client", Set.of("ha-core", "dcs-support", "configuration")),
+                    Map.entry("jdbc", Set.of()),
+                    Map.entry("client", Set.of("ha-core", "dcs-support", "configuration", "jdbc")),
                     Map.entry(
                             "agent-cli",
                             Set.of("ha-core", "dcs-support", "configuration", "rest-api", "node")),

@@ -49,6 +49,7 @@ class HygieneTest {
                     Map.entry(
                             "pg-manager/src/",
                             "polls processes and files that tell nobody when they change"),
+                    Map.entry("jdbc/src/main/", "runs on Java 17, without the core and its clocks"),
                     Map.entry("dev/", "programs that watch a cluster from outside"),
                     Map.entry("examples/", "programs of strangers, who have no ports for clocks"));
 

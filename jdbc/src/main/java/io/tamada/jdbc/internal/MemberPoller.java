@@ -1,0 +1,159 @@
+package io.tamada.jdbc.internal;
+
+import io.tamada.jdbc.internal.Answer.Report;
+import io.tamada.jdbc.internal.Answer.Role;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/// Polls one REST API for all pools in the JVM, whatever members their URLs name. Each has its own
+/// thread, so a member that does not respond delays no other.
+final class MemberPoller {
+
+    private static final Logger LOG = Logger.getLogger(MemberPoller.class.getName());
+
+    /// The interval while a subscriber is waiting for a server.
+    private static final long URGENT = Duration.ofMillis(200).toNanos();
+
+    private static final long STATUS = Duration.ofSeconds(1).toNanos();
+
+    // Patroni reads the DCS for every request for the members, so these are rare.
+    private static final long MEMBERS_URGENT = Duration.ofSeconds(2).toNanos();
+    private static final long MEMBERS_FROM_LEADER = Duration.ofSeconds(10).toNanos();
+    private static final long MEMBERS_FROM_OTHERS = Duration.ofSeconds(60).toNanos();
+
+    private static final Map<Key, MemberPoller> RUNNING = new HashMap<>();
+
+    private record Key(Endpoint endpoint, ApiTls tls) {}
+
+    /// What a subscriber needs now.
+    record Demand(boolean urgent, Set<Long> lagLimits) {}
+
+    /// Is called on the poller's threads, which hold no lock.
+    interface Subscriber {
+        Demand demand();
+
+        void answered(Endpoint endpoint, Answer answer);
+
+        /// @param members empty if the member could not list them
+        void listed(Endpoint endpoint, List<Member> members);
+    }
+
+    private final Key key;
+    private final MemberApi api;
+    private final Semaphore listing = new Semaphore(1);
+    private final Set<Subscriber> subscribers = new CopyOnWriteArraySet<>();
+
+    /// The subscribers at the time of the last request.
+    private Set<Subscriber> served = Set.of();
+
+    /// The subscribers for which the members have been requested since the role last changed.
+    private final Set<Subscriber> informed = new HashSet<>();
+
+    private Role role = Role.OTHER;
+    private long askedAt;
+    private long listedAt;
+
+    private MemberPoller(Key key) {
+        this.key = key;
+        api = new MemberApi(key.endpoint(), key.tls());
+    }
+
+    static synchronized void subscribe(Endpoint endpoint, ApiTls tls, Subscriber subscriber) {
+        Key key = new Key(endpoint, tls);
+        MemberPoller poller = RUNNING.get(key);
+        if (poller == null) {
+            poller = new MemberPoller(key);
+            Daemons.start("tamada-jdbc watch " + endpoint, poller::run);
+            RUNNING.put(key, poller);
+        }
+        poller.subscribers.add(subscriber);
+    }
+
+    static synchronized void unsubscribe(Endpoint endpoint, ApiTls tls, Subscriber subscriber) {
+        MemberPoller poller = RUNNING.get(new Key(endpoint, tls));
+        if (poller != null) {
+            poller.subscribers.remove(subscriber);
+        }
+    }
+
+    private static synchronized boolean retire(MemberPoller poller) {
+        return poller.subscribers.isEmpty() && RUNNING.remove(poller.key, poller);
+    }
+
+    private void run() {
+        while (!retire(this)) {
+            try {
+                pollIfDue(Set.copyOf(subscribers));
+            } catch (RuntimeException e) {
+                LOG.log(Level.WARNING, "Could not poll " + key.endpoint(), e);
+            }
+            // Only the last subscriber ends this thread; an interrupt must not make it spin.
+            Thread.interrupted();
+            LockSupport.parkNanos(URGENT);
+        }
+    }
+
+    private void pollIfDue(Set<Subscriber> audience) {
+        boolean urgent = false;
+        Set<Long> lagLimits = new HashSet<>();
+        for (Subscriber subscriber : audience) {
+            Demand demand = subscriber.demand();
+            urgent |= demand.urgent();
+            lagLimits.addAll(demand.lagLimits());
+        }
+        if (!urgent && served.containsAll(audience) && System.nanoTime() - askedAt < STATUS) {
+            return;
+        }
+        askedAt = System.nanoTime();
+        served = audience;
+        Report report;
+        try {
+            report = api.status(lagLimits);
+        } catch (IOException e) {
+            role = Role.OTHER;
+            audience.forEach(each -> each.answered(key.endpoint(), new Answer.Failure(e)));
+            return;
+        }
+        audience.forEach(each -> each.answered(key.endpoint(), report));
+        if (report.role() != role) {
+            role = report.role();
+            informed.clear();
+        }
+        informed.retainAll(audience);
+        long usual = role.leads() ? MEMBERS_FROM_LEADER : MEMBERS_FROM_OTHERS;
+        boolean due =
+                !informed.containsAll(audience)
+                        || askedAt - listedAt >= (urgent ? MEMBERS_URGENT : usual);
+        if (due && listing.tryAcquire()) {
+            informed.addAll(audience);
+            listedAt = askedAt;
+            Daemons.start("tamada-jdbc list " + key.endpoint().address(), () -> list(audience));
+        }
+    }
+
+    /// Runs beside the status requests: it can wait for the DCS, and must not delay the news of a
+    /// promotion.
+    private void list(Set<Subscriber> audience) {
+        List<Member> members = List.of();
+        try {
+            members = api.members();
+        } catch (IOException e) {
+            LOG.log(Level.FINE, "Could not read the members from " + key.endpoint(), e);
+        } finally {
+            listing.release();
+        }
+        for (Subscriber subscriber : audience) {
+            subscriber.listed(key.endpoint(), members);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.tamada.jdbc.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+
+class SpringDriverNameTest {
+
+    private static final String URL = "spring.datasource.url";
+    private static final String DRIVER = "spring.datasource.driver-class-name";
+
+    private static @Nullable String driver(Map<String, Object> properties) {
+        try (GenericApplicationContext context = new GenericApplicationContext()) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addLast(new MapPropertySource("own", properties));
+            SpringDriverName initializer =
+                    (SpringDriverName)
+                            SpringFactoriesLoader.loadFactories(
+                                            ApplicationContextInitializer.class, null)
+                                    .getFirst();
+            initializer.initialize(context);
+            return context.getEnvironment().getProperty(DRIVER);
+        }
+    }
+
+    @Test
+    void namesTheDriverOnlyForItsUrlAndOnlyAsADefault() {
+        assertThat(driver(Map.of(URL, "jdbc:tamada://node1/shop")))
+                .isEqualTo("io.tamada.jdbc.TamadaDriver");
+        assertThat(driver(Map.of(URL, "jdbc:tamada://node1/shop", DRIVER, "own"))).isEqualTo("own");
+        assertThat(driver(Map.of(URL, "jdbc:postgresql://node1/shop"))).isNull();
+        assertThat(driver(Map.of(URL, "${undefined}"))).isNull();
+        assertThat(driver(Map.of())).isNull();
+    }
+}

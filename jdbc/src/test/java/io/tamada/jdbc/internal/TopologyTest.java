@@ -1,0 +1,223 @@
+package io.tamada.jdbc.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.jdbc.internal.Answer.Failure;
+import io.tamada.jdbc.internal.Answer.Report;
+import io.tamada.jdbc.internal.Answer.Role;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TopologyTest {
+
+    private static final long LIMIT = 1024;
+    private static final Target STANDBY = new Target(true, false, Target.ANY_LAG);
+
+    private final Topology topology = new Topology(Set.of(api("a"), api("b")), List.of());
+    private long now;
+
+    private static Endpoint api(String name) {
+        return new Endpoint(new Address(name, 8008), false);
+    }
+
+    private static Member member(String name) {
+        return new Member(name, api(name), new Address(name, 5432), false);
+    }
+
+    private void reports(String name, Role role, long timeline) {
+        reports(name, role, timeline, Map.of());
+    }
+
+    private void reports(String name, Role role, long timeline, Map<Long, Boolean> reads) {
+        topology.answered(api(name), new Report("shop", name, role, timeline, reads, ++now), ++now);
+    }
+
+    private void fails(String... names) {
+        for (String name : names) {
+            topology.answered(api(name), new Failure(new ConnectException()), ++now);
+        }
+    }
+
+    private void lists(String author, String... names) {
+        topology.listed(api(author), Stream.of(names).map(TopologyTest::member).toList(), ++now);
+    }
+
+    /// `a` leads on timeline 2, and `b` and `c` are standbys.
+    private void healthy() {
+        for (String name : List.of("a", "b", "c")) {
+            reports(name, name.equals("a") ? Role.LEADER : Role.STANDBY, 2);
+            lists(name, "a", "b", "c");
+        }
+    }
+
+    private List<String> hosts(Target target, boolean patient) {
+        return topology.candidates(target, 0, patient, now).stream()
+                .map(candidate -> candidate.address().host())
+                .toList();
+    }
+
+    private List<String> primaries() {
+        return hosts(Target.PRIMARY, false);
+    }
+
+    private boolean isDeposed(String name) {
+        return topology.isDeposed(new Candidate(new Address(name, 5432), false, true, 0), 0, now);
+    }
+
+    @Test
+    void aConfirmedPrimaryIsTheOnlyCandidate() {
+        healthy();
+        fails("b", "c");
+        assertThat(primaries()).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true,  LEADER,            3, true",
+        "true,  LEADER,            2, false",
+        "true,  UNVERIFIED_LEADER, 3, false",
+        "false, LEADER,            3, true",
+        "false, LEADER,            1, true",
+        "false, UNVERIFIED_LEADER, 3, true",
+        "false, UNVERIFIED_LEADER, 1, false",
+        "false, OTHER,             3, false",
+        "false, STANDBY,           2, false"
+    })
+    void onlyAConfirmedSuccessorDeposes(
+            boolean stillLeads, Role role, long timeline, boolean deposed) {
+        healthy();
+        if (!stillLeads) {
+            fails("a");
+        }
+        reports("b", role, timeline);
+        assertThat(isDeposed("a")).isEqualTo(deposed);
+    }
+
+    @Test
+    void theHolderOfTheKeyWinsOverAMemberThatCannotSeeIt() {
+        reports("b", Role.UNVERIFIED_LEADER, 3);
+        lists("b", "a", "b");
+        reports("a", Role.LEADER, 2);
+        assertThat(primaries()).containsExactly("a");
+    }
+
+    @Test
+    void aDelayedResponseOfTheFormerPrimaryChangesNothing() {
+        healthy();
+        Report delayed = new Report("shop", "a", Role.LEADER, 2, Map.of(), ++now);
+        reports("b", Role.LEADER, 3);
+        fails("b");
+        topology.answered(api("a"), delayed, ++now);
+
+        assertThat(isDeposed("b")).isFalse();
+        assertThat(topology.candidates(Target.PRIMARY, 0, false, now))
+                .allMatch(candidate -> candidate.minTimeline() == 3);
+        assertThat(primaries()).startsWith("b");
+    }
+
+    @Test
+    void withoutAnyAnswerAllMembersAreTriedAndNoneIsDeposed() {
+        healthy();
+        reports("c", Role.LEADER, 3);
+        now += Topology.FRESH;
+        assertThat(primaries()).containsExactly("c", "a", "b");
+        assertThat(Stream.of("a", "b", "c")).noneMatch(this::isDeposed);
+    }
+
+    @Test
+    void aPrimaryWithoutAgentIsRememberedUntilAnotherOneLeads() {
+        healthy();
+        fails("a");
+        lists("b", "b", "c");
+        assertThat(primaries()).containsExactly("a");
+
+        reports("c", Role.LEADER, 3);
+        lists("c", "c");
+        assertThat(isDeposed("a")).isTrue();
+        fails("b", "c");
+        assertThat(topology.candidates(Target.PRIMARY, 0, false, now))
+                .filteredOn(Candidate::published)
+                .extracting(Candidate::address)
+                .containsExactly(new Address("c", 5432));
+    }
+
+    @Test
+    void anUnlistedSeedIsTriedOnThePortOfTheOtherServers() {
+        fails("a");
+        reports("b", Role.STANDBY, 2);
+        lists("b", "b");
+        assertThat(topology.candidates(Target.PRIMARY, 0, true, now))
+                .containsExactly(new Candidate(new Address("a", 5432), false, false, 0));
+    }
+
+    @Test
+    void anAliasIsJudgedByItsTimeline() {
+        healthy();
+        Candidate alias = new Candidate(new Address("alias", 5432), false, false, 0);
+        assertThat(topology.isDeposed(alias, 2, now)).isFalse();
+        reports("b", Role.LEADER, 3);
+        assertThat(topology.isDeposed(alias, 2, now)).isTrue();
+    }
+
+    @Test
+    void aMemberOfAnotherClusterIsIgnored() {
+        healthy();
+        fails("a");
+        topology.answered(api("b"), new Report("other", "b", Role.LEADER, 9, Map.of(), ++now), now);
+        lists("b", "b", "x");
+        assertThat(isDeposed("a")).isFalse();
+        assertThat(primaries()).doesNotContain("x");
+        assertThat(topology.failures().get(api("b"))).hasMessageContaining("cluster other");
+    }
+
+    @Test
+    void aPatroniThatReportsNoNameIsKnownByItsAddress() {
+        topology.answered(api("b"), new Report("shop", null, Role.LEADER, 1, Map.of(), now), now);
+        lists("b", "a", "b");
+        assertThat(hosts(Target.PRIMARY, true)).containsExactly("b");
+    }
+
+    @Test
+    void aDcsWatchIsEnoughAndYieldsToANewerLeader() {
+        List<Member> all = List.of(member("a"), member("b"), member("c"));
+        topology.watched("shop", all, "a", 1, now);
+        now += 10 * Topology.FRESH;
+        assertThat(primaries()).containsExactly("a");
+        topology.watched("shop", all, "b", 2, ++now);
+        assertThat(isDeposed("a")).isTrue();
+        reports("c", Role.LEADER, 3);
+        assertThat(primaries()).containsExactly("c");
+    }
+
+    @Test
+    void standbysMustPassTheirCheck() {
+        healthy();
+        Target limited = new Target(true, true, LIMIT);
+        assertThat(hosts(limited, true)).as("not checked yet").isEmpty();
+
+        reports("a", Role.LEADER, 2, Map.of(LIMIT, false));
+        reports("b", Role.STANDBY, 2, Map.of(LIMIT, false));
+        reports("c", Role.STANDBY, 2, Map.of(LIMIT, true));
+        assertThat(hosts(limited, true)).containsExactly("c", "a");
+        assertThat(topology.refusesReads(new Address("b", 5432), LIMIT, now)).isTrue();
+
+        fails("c");
+        assertThat(hosts(limited, true)).as("its lag is unknown").containsExactly("a");
+        assertThat(topology.refusesReads(new Address("c", 5432), LIMIT, now)).isFalse();
+    }
+
+    @Test
+    void aStandbyWithoutApiKeepsItsLastKnownTag() {
+        healthy();
+        Member tagged = new Member("c", api("c"), new Address("c", 5432), true);
+        topology.listed(api("a"), List.of(member("a"), member("b"), tagged), now);
+        fails("b", "c");
+        assertThat(hosts(STANDBY, false)).containsExactly("b");
+    }
+}

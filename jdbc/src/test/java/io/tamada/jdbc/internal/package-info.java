@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.jdbc.internal;
+
+import org.jspecify.annotations.NullMarked;

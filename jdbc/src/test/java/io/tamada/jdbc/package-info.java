@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.jdbc;
+
+import org.jspecify.annotations.NullMarked;
