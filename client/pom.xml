@@ -32,9 +32,8 @@
       <artifactId>tamada-configuration</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <scope>runtime</scope>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>

@@ -84,6 +84,12 @@
       <artifactId>HikariCP</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Annotations in pgjdbc's classes: the compiler warns when it cannot find them. -->
+    <dependency>
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the ZooKeeper server that the tests run as a separate process. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
@@ -231,7 +237,20 @@
     <profile>
       <id>it</id>
       <dependencies>
-        <!-- Only for the build order: EmbeddedTest runs their jars. -->
+        <!-- Only for the build order: JdbcPoolTest and EmbeddedTest run their jars. -->
+        <dependency>
+          <groupId>example</groupId>
+          <artifactId>jdbc-pool</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
         <dependency>
           <groupId>example</groupId>
           <artifactId>with-etcd</artifactId>

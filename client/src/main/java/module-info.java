@@ -6,6 +6,7 @@ module io.tamada.client {
     requires transitive java.sql;
     requires io.tamada.configuration;
     requires io.tamada.dcs;
+    requires io.tamada.jdbc;
     requires java.net.http;
     requires static org.jspecify;
 

@@ -4,7 +4,9 @@ import io.tamada.client.internal.ClientSettings;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.InputNames;
 import io.tamada.client.internal.Pauses;
+import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.ha.dcs.DcsProviders;
@@ -53,7 +55,7 @@ public final class ClientBuilder {
     /// Reads the configuration and creates the client. The DCS is not contacted until the first
     /// call.
     ///
-    /// @throws ClientException if the configuration is invalid
+    /// @throws ClientException.InvalidConfiguration if the configuration is invalid
     public ClusterClient open() {
         DcsProviders backends =
                 providers != null
@@ -61,16 +63,19 @@ public final class ClientBuilder {
                         : DcsProviders.visibleTo(ClientBuilder.class.getClassLoader());
         GivenSettings given = reader.apply(backends).given();
         if (!given.findings().isEmpty()) {
-            throw new ClientException(given.findings().getFirst().toString());
+            throw new ClientException.InvalidConfiguration(
+                    given.findings().getFirst().toString(), null);
         }
-        ClientSettings settings = new ClientSettings(given.document(), null);
+        ClientSettings settings = new ClientSettings(given.document(), null, InputNames.API);
         String name = scope != null ? scope : settings.scope();
         if (name == null) {
-            throw new ClientException("No cluster name given; set 'scope' in the configuration");
+            throw new ClientException.InvalidConfiguration(
+                    "No cluster name given; set 'scope' in the configuration", null);
         }
         String _ = settings.storeSection(backends.sections());
         TimeSource time = new SystemTime();
-        HttpMemberApi api = new HttpMemberApi(settings.restAccess(false), progress, time);
+        HttpMemberApi api =
+                new HttpMemberApi(settings.restAccess(false), settings.names(), progress, time);
         ClusterDcs dcs =
                 new ClusterDcs(
                         name,
@@ -79,6 +84,8 @@ public final class ClientBuilder {
                         backends,
                         time);
         return new ClusterClient(
-                new ClusterAccess(dcs, api, time, Pauses::inRealTime, progress), api);
+                new ClusterAccess(dcs, api, time, Pauses::inRealTime, progress),
+                api,
+                new PrimaryTracker(name, dcs.group(), settings));
     }
 }

@@ -1,7 +1,9 @@
 package io.tamada.client;
 
-/// Thrown when a call cannot be made, because the configuration is invalid or the DCS is
-/// unreachable. The message says what to do.
+import org.jspecify.annotations.Nullable;
+
+/// Thrown when a call cannot be made. The message says what to do. The subclasses tell a wrong
+/// configuration from an outage.
 public class ClientException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -9,6 +11,34 @@ public class ClientException extends RuntimeException {
     /// @param message a one-line description for the operator
     public ClientException(String message) {
         super(message);
+    }
+
+    /// @param message a one-line description for the operator
+    /// @param cause null if the failure was not reported as an exception
+    public ClientException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /// The configuration is invalid or incomplete. The call fails again until it is corrected.
+    public static final class InvalidConfiguration extends ClientException {
+
+        private static final long serialVersionUID = 1L;
+
+        /// @param cause null if the failure was not reported as an exception
+        public InvalidConfiguration(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /// The DCS did not serve the request. A later call may succeed. A change may have been applied.
+    public static final class Unavailable extends ClientException {
+
+        private static final long serialVersionUID = 1L;
+
+        /// @param cause the failure as the DCS backend reported it
+        public Unavailable(String message, Throwable cause) {
+            super(message, cause);
+        }
     }
 
     /// The calling thread was interrupted. Its interrupt flag is set.
@@ -19,6 +49,11 @@ public class ClientException extends RuntimeException {
         /// Creates the exception.
         public Interrupted() {
             super("interrupted");
+        }
+
+        /// @param cause the interruption
+        public Interrupted(InterruptedException cause) {
+            super("interrupted", cause);
         }
     }
 }

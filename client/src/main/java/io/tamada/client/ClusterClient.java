@@ -3,10 +3,12 @@ package io.tamada.client;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterRoleChange;
 import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.InputNames;
 import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.client.internal.MemberOperations;
 import io.tamada.client.internal.PauseSwitch;
+import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.RollingRestart;
 import io.tamada.client.internal.config.ConfigEdit;
@@ -36,16 +38,19 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Calls are blocking and thread-safe. An invalid request returns [Outcome#REFUSED] with the
-/// reason. Every call throws [ClientException] if the DCS cannot be read.
+/// reason. Every call throws [ClientException.Unavailable] if the DCS cannot be read.
 public final class ClusterClient implements AutoCloseable {
 
     private final ClusterAccess access;
     private final HttpMemberApi api;
+    private final PrimaryTracker primary;
     private final Set<Subscription> watches = ConcurrentHashMap.newKeySet();
 
-    ClusterClient(ClusterAccess access, HttpMemberApi api) {
+    ClusterClient(ClusterAccess access, HttpMemberApi api, PrimaryTracker primary) {
         this.access = access;
         this.api = api;
+        this.primary = primary;
+        primary.register(this);
     }
 
     /// Returns a builder for a YAML file: a member's configuration, or a file with only `scope`,
@@ -194,8 +199,9 @@ public final class ClusterClient implements AutoCloseable {
     /// [Outcome#REFUSED] although the cluster was demoted. Do not promote another cluster from the
     /// archive in that case.
     public OperationResult demoteCluster(StandbySource source) {
-        return checked(
-                () -> new ClusterRoleChange(access, ClusterRoleChange.section(source)).run());
+        return checked(() ->
+                new ClusterRoleChange(access, ClusterRoleChange.section(source, InputNames.API))
+                        .run());
     }
 
     /// Promotes a standby cluster, and waits up to 15 minutes for its primary. Demote or stop the
@@ -220,10 +226,11 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /// Closes all watches and connections.
+    /// Closes all watches and connections. Its data sources open no more connections.
     @Override
     public void close() {
         watches.forEach(Subscription::close);
+        primary.close();
         access.dcs().close();
         api.close();
     }

@@ -7,6 +7,7 @@ import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.DcsUrl;
 import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.InputNames;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
@@ -70,8 +71,11 @@ public final class Ctl implements AutoCloseable {
             }
             settings =
                     url == null
-                            ? new ClientSettings(document, null)
-                            : new ClientSettings(withStore(document, url), store(url).section());
+                            ? new ClientSettings(document, null, InputNames.COMMAND_LINE)
+                            : new ClientSettings(
+                                    withStore(document, url),
+                                    store(url).section(),
+                                    InputNames.COMMAND_LINE);
         }
         return settings;
     }
@@ -97,6 +101,7 @@ public final class Ctl implements AutoCloseable {
             api =
                     new HttpMemberApi(
                             settings().restAccess(options.insecure),
+                            settings().names(),
                             new ConsoleProgress(console(), () -> ""),
                             host.time());
         }

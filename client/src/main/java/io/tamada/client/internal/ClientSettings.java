@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The client settings in a configuration, which may be a member's. Other keys are ignored.
 ///
 /// @param section the DCS section to use; null for the first configured one
-public record ClientSettings(ConfigDocument document, @Nullable String section) {
+public record ClientSettings(ConfigDocument document, @Nullable String section, InputNames names) {
 
     private static final String NAMESPACE = "/service";
 
@@ -72,12 +72,13 @@ public record ClientSettings(ConfigDocument document, @Nullable String section) 
                 .filter(s -> document.root().containsKey(s))
                 .findFirst()
                 .orElseThrow(() ->
-                        new ClientException(
-                                "No DCS is configured: pass a configuration file with -c, pass a DCS with -d SCHEME://host:port, or set PATRONI_* variables. Installed DCS backends: "
-                                        + available));
+                        new ClientException.InvalidConfiguration(
+                                "No DCS is configured: %s. Installed DCS backends: %s"
+                                        .formatted(names.howToConfigureDcs(), available),
+                                null));
     }
 
-    private @Nullable String text(String... path) {
+    @Nullable String text(String... path) {
         Object value = document.at(path);
         return value == null || value.toString().isEmpty() ? null : value.toString();
     }

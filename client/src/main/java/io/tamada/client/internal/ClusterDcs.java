@@ -14,6 +14,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +60,10 @@ public final class ClusterDcs implements AutoCloseable {
 
     public String name() {
         return name;
+    }
+
+    InputNames inputNames() {
+        return settings.names();
     }
 
     public boolean isCitus() {
@@ -115,14 +120,14 @@ public final class ClusterDcs implements AutoCloseable {
             return switch (store(number).read(deadline())) {
                 case ReadResult.Seen(var view) -> GroupView.of(number, view);
                 case ReadResult.Unknown(String problem) ->
-                        throw new ClientException(
-                                "Could not read the DCS: "
-                                        + problem
-                                        + ". Check that it is running, and check its address in the configuration or in --dcs-url");
+                        throw new ClientException.Unavailable(
+                                "Could not read the DCS: %s. Check that it is running, and check its address in %s"
+                                        .formatted(problem, inputNames().dcsAddress()),
+                                new IOException(problem));
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted();
+            throw new ClientException.Interrupted(e);
         }
     }
 
@@ -159,11 +164,12 @@ public final class ClusterDcs implements AutoCloseable {
             return switch (servers().list(deadline())) {
                 case StoreServers.Listing.Seen(var found) -> found;
                 case StoreServers.Listing.Unknown(String problem) ->
-                        throw new ClientException("Could not read the DCS: " + problem);
+                        throw new ClientException.Unavailable(
+                                "Could not read the DCS: " + problem, new IOException(problem));
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ClientException.Interrupted();
+            throw new ClientException.Interrupted(e);
         }
     }
 
@@ -217,7 +223,8 @@ public final class ClusterDcs implements AutoCloseable {
                                     settings.timings(),
                                     time));
         } catch (IllegalArgumentException e) {
-            throw new ClientException("Could not open the DCS: " + e.getMessage());
+            throw new ClientException.InvalidConfiguration(
+                    "Could not open the DCS: " + e.getMessage(), e);
         }
     }
 

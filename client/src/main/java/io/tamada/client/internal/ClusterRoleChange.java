@@ -27,10 +27,9 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// Converts a source to the `standby_cluster` section.
     ///
     /// @throws InvalidRequest if the source names neither a server nor an archive
-    public static Map<String, Object> section(StandbySource source) {
+    public static Map<String, Object> section(StandbySource source, InputNames names) {
         if (source.host() == null && source.port() == null && source.restoreCommand() == null) {
-            throw new InvalidRequest(
-                    "At least --host, --port or --restore-command should be specified");
+            throw new InvalidRequest("At least " + names.standbySource() + " should be specified");
         }
         Map<String, Object> section = new LinkedHashMap<>();
         put(section, "host", source.host());

@@ -32,12 +32,15 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final RestAccess access;
+    private final InputNames names;
     private final ProgressListener progress;
     private final TimeSource time;
     private final HttpLine client;
 
-    public HttpMemberApi(RestAccess access, ProgressListener progress, TimeSource time) {
+    public HttpMemberApi(
+            RestAccess access, InputNames names, ProgressListener progress, TimeSource time) {
         this.access = access;
+        this.names = names;
         this.progress = progress;
         this.time = time;
         this.client = new HttpLine(Tls.context(access), CONNECT_TIMEOUT);
@@ -154,7 +157,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         return work == null ? "" : ": " + work;
     }
 
-    private static RestReply failed(Throwable cause, URI uri) {
+    private RestReply failed(Throwable cause, URI uri) {
         String where = uri.getScheme() + "://" + uri.getAuthority();
         return switch (cause) {
             case HttpConnectTimeoutException _ ->
@@ -166,8 +169,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
             case SSLException e ->
                     new RestReply.Unreachable(
-                            "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and --insecure"
-                                    .formatted(where, firstLine(e)));
+                            "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
+                                    .formatted(where, firstLine(e), names.insecure()));
             case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));
             default -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(cause)));
         };

@@ -15,6 +15,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
@@ -82,7 +83,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         MemberStatus leader = leader();
         Duration gap = request.maxGap();
         if (gap != null && gap.toSeconds() < 1) {
-            throw new InvalidRequest("--max-gap must be at least 1 second");
+            throw new InvalidRequest(
+                    access.dcs().inputNames().maxGap() + " must be at least 1 second");
         }
         if (gap != null) {
             requireTamada(access.facts(leader));
@@ -94,14 +96,17 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     }
 
     /// Patroni would ignore the limit.
-    private static void requireTamada(MemberFacts leader) {
+    private void requireTamada(MemberFacts leader) {
         if (!leader.answered()) {
             throw new InvalidRequest("The leader is unreachable: " + leader.problem());
         }
         if (!leader.isTamada()) {
             throw new InvalidRequest(
-                    "--max-gap: the leader %s runs %s, which does not support it"
-                            .formatted(leader.name(), leader.agent()));
+                    "%s: the leader %s runs %s, which does not support it"
+                            .formatted(
+                                    access.dcs().inputNames().maxGap(),
+                                    leader.name(),
+                                    leader.agent()));
         }
     }
 
@@ -119,7 +124,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                         access.facts(leader()),
                         access.facts(asked),
                         successor,
-                        access.dcs().readLatency())
+                        access.dcs().readLatency(),
+                        access.dcs().inputNames())
                 .result();
     }
 
@@ -267,10 +273,11 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                                     + reason
                                     + ")");
             case WriteResult.Unknown(String problem) ->
-                    throw new ClientException(
+                    throw new ClientException.Unavailable(
                             "The DCS did not confirm the change ("
                                     + problem
-                                    + "); check with 'tamadactl list'");
+                                    + "); check with 'tamadactl list'",
+                            new IOException(problem));
         };
     }
 }

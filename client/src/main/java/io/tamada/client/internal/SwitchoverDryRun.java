@@ -23,7 +23,8 @@ record SwitchoverDryRun(
         MemberFacts leader,
         List<MemberFacts> others,
         @Nullable MemberName candidate,
-        Duration dcsLatency) {
+        Duration dcsLatency,
+        InputNames names) {
 
     /// The write downtime of a switchover without lag; see docs/benchmarks.md.
     private static final Duration TAMADA_GAP = Duration.ofMillis(350);
@@ -91,7 +92,7 @@ record SwitchoverDryRun(
                     Verdict.problem(
                             name,
                             "the cluster is paused",
-                            "specify --candidate, or resume the cluster"));
+                            "specify " + names.candidate() + ", or resume the cluster"));
         }
         if (view.view().failover() != null) {
             found.add(

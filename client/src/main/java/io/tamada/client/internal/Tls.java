@@ -24,16 +24,17 @@ final class Tls {
         try {
             return TlsManagers.context(keys(access), trust(access));
         } catch (FileSystemException e) {
-            throw problem("cannot read " + e);
+            throw problem("cannot read " + e, e);
         } catch (IOException e) {
-            throw problem(String.valueOf(e.getMessage()));
+            throw problem(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static ClientException problem(String what) {
-        return new ClientException(
+    private static ClientException problem(String what, IOException cause) {
+        return new ClientException.InvalidConfiguration(
                 "Could not set up TLS (%s); check ctl.cacert, ctl.certfile, ctl.keyfile and ctl.keyfile_password"
-                        .formatted(what));
+                        .formatted(what),
+                cause);
     }
 
     private static @Nullable KeyManager keys(RestAccess access) throws IOException {

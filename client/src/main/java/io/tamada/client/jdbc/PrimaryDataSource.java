@@ -1,124 +1,73 @@
 package io.tamada.client.jdbc;
 
 import io.tamada.client.ClusterClient;
-import io.tamada.client.ClusterMember;
-import io.tamada.client.internal.Pauses;
-import io.tamada.ha.dcs.Subscription;
-import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.SystemTime;
-import io.tamada.ha.time.TimeSource;
+import io.tamada.client.internal.PrimaryTracker;
+import io.tamada.jdbc.internal.ConnectionSettings;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/// Opens connections to the cluster's current primary, and waits for a new one during a failover.
+/// Opens connections to the cluster's current primary, waits for a new one during a failover, and
+/// aborts the connections to the former one. Use it behind a connection pool.
 ///
-/// Use it behind a connection pool, which discards the connections that a failover broke and opens
-/// new ones. Set the driver's `socketTimeout`; otherwise a statement on a failed host blocks until
-/// the TCP timeout.
+/// It behaves like the driver in `tamada-jdbc`, and also follows the DCS through a [ClusterClient].
+/// An application that needs only connections should use that driver.
 public final class PrimaryDataSource implements DataSource, AutoCloseable {
 
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
-    private final TimeSource time = new SystemTime();
-    private final String database;
-    private final Properties properties = new Properties();
-    private final Subscription watch;
-    private volatile @Nullable String address;
-    private volatile int timeoutSeconds = DEFAULT_TIMEOUT_SECONDS;
+    private final ConnectionSettings settings;
+    private final PrimaryTracker tracker;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile int timeoutSeconds;
     private volatile @Nullable PrintWriter logWriter;
 
     /// @param cluster the client; closing this data source does not close it
     /// @param driverProperties properties of the PostgreSQL JDBC driver, such as `user`, `password`
-    ///   and `sslmode`
+    ///   and `sslmode`; `targetServerType` and `loginTimeout` are ignored
     public PrimaryDataSource(
             ClusterClient cluster, String database, Map<String, String> driverProperties) {
-        this.database = URLEncoder.encode(database, StandardCharsets.UTF_8);
-        properties.setProperty("connectTimeout", "2");
-        properties.setProperty("loginTimeout", "5");
-        properties.putAll(driverProperties);
-        // A leader is still a standby until its promotion, and the DCS may name a former one.
-        properties.setProperty("targetServerType", "primary");
-        watch =
-                cluster.watch(
-                        state -> address = state.leader().map(ClusterMember::address).orElse(null));
+        settings = ConnectionSettings.ofPrimary(database, driverProperties);
+        tracker = PrimaryTracker.of(cluster);
+        tracker.acquire(cluster);
     }
 
-    /// @throws SQLException if there is no primary within [#getLoginTimeout()], or the login is
-    ///   rejected
+    /// @throws SQLTransientConnectionException if there is no primary within the login timeout
+    /// @throws SQLException if the login is rejected, a property is invalid, or this data source or
+    ///   its client is closed
     @Override
     public Connection getConnection() throws SQLException {
-        return connect(properties);
+        return getConnection(null, null);
     }
 
+    /// @param user null for the user in the driver's properties
     @Override
-    public Connection getConnection(String user, @Nullable String password) throws SQLException {
-        Properties login = new Properties();
-        login.putAll(properties);
-        login.setProperty("user", user);
-        login.setProperty("password", password == null ? "" : password);
-        return connect(login);
-    }
-
-    private Connection connect(Properties login) throws SQLException {
+    public Connection getConnection(@Nullable String user, @Nullable String password)
+            throws SQLException {
+        if (closed.get()) {
+            throw new SQLException("The data source is closed", "08003");
+        }
         int seconds = timeoutSeconds;
-        Deadline deadline = Deadline.after(time, Duration.ofSeconds(seconds));
-        SQLException last = null;
-        do {
-            String leader = address;
-            try {
-                if (leader != null) {
-                    return DriverManager.getConnection(
-                            "jdbc:postgresql://" + leader + "/" + database, login);
-                }
-            } catch (SQLException e) {
-                if (!isTransient(e)) {
-                    throw e;
-                }
-                last = e;
-            }
-            pause();
-        } while (!deadline.hasPassed());
-        throw new SQLTransientConnectionException(
-                "no primary within %d s: %s"
-                        .formatted(
-                                seconds,
-                                last == null
-                                        ? "the cluster has no leader, or the DCS is unreachable"
-                                        : last.getMessage()),
-                "08001",
-                last);
-    }
-
-    /// A connection failure, or a server that is starting or stopping. A rejected login (08004) is
-    /// not retried.
-    private static boolean isTransient(SQLException e) {
-        String state = String.valueOf(e.getSQLState());
-        return (state.startsWith("08") && !state.equals("08004")) || state.startsWith("57P");
-    }
-
-    private static void pause() throws SQLException {
-        if (!Pauses.inRealTime(RETRY_INTERVAL, new Semaphore(0))) {
-            throw new SQLException("interrupted while waiting for a primary", "08001");
+        try {
+            return settings.withLogin(user, password)
+                    .withLoginTimeout(seconds > 0 ? seconds : DEFAULT_TIMEOUT_SECONDS)
+                    .connect(tracker.watcher());
+        } catch (SQLTimeoutException e) {
+            throw new SQLTransientConnectionException(e.getMessage(), e.getSQLState(), e);
         }
     }
 
     /// Sets how long to wait for a primary; 0 selects the default of 60 seconds.
     @Override
     public void setLoginTimeout(int seconds) {
-        timeoutSeconds = seconds > 0 ? seconds : DEFAULT_TIMEOUT_SECONDS;
+        timeoutSeconds = Math.max(0, seconds);
     }
 
     @Override
@@ -154,9 +103,11 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
         return type.isInstance(this);
     }
 
-    /// Stops following the cluster. Open connections stay open.
+    /// Opens no more connections. Open connections stay open.
     @Override
     public void close() {
-        watch.close();
+        if (closed.compareAndSet(false, true)) {
+            tracker.release();
+        }
     }
 }

@@ -56,7 +56,8 @@ class HttpMemberApiTest {
     private static RestReply call(
             String method, RestAccess access, @Nullable String url, Duration timeout) {
         try (HttpMemberApi api =
-                new HttpMemberApi(access, ProgressListener.NONE, new SystemTime())) {
+                new HttpMemberApi(
+                        access, InputNames.API, ProgressListener.NONE, new SystemTime())) {
             return api.call(member(url), method, "restart", Map.of("a", 1), timeout);
         }
     }

@@ -1,0 +1,133 @@
+package io.tamada.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.client.jdbc.PrimaryDataSource;
+import io.tamada.ha.dcs.DcsProvider;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.StoreSetting;
+import io.tamada.ha.model.MemberName;
+import io.tamada.testkit.InMemoryStore;
+import io.tamada.testkit.StoreNetwork;
+import io.tamada.testkit.Waiter;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// How the client and its data source fail. The DCS is empty, or closed to simulate an outage.
+class ClusterClientFailuresTest {
+
+    private static final class Memory implements DcsProvider {
+        @Override
+        public String section() {
+            return "memory";
+        }
+
+        @Override
+        public List<StoreSetting> settings() {
+            return List.of(StoreSetting.of("state", StoreSetting.Kind.TEXT, "up, down or wrong"));
+        }
+
+        @Override
+        public DistributedConfigStore open(Context context) {
+            Object state = context.settings().at("state");
+            if ("wrong".equals(state)) {
+                throw new IllegalArgumentException("memory.state is wrong");
+            }
+            DistributedConfigStore store =
+                    new InMemoryStore(context.time())
+                            .dcs(
+                                    MemberName.of("client"),
+                                    context.timings().ttl(),
+                                    Waiter.sleeping(context.time()),
+                                    StoreNetwork.PERFECT);
+            if ("down".equals(state)) {
+                store.close();
+            }
+            return store;
+        }
+    }
+
+    private static ClusterClient open(Map<String, ?> settings) {
+        return ClusterClient.fromConfig(settings).providers(DcsProviders.of(new Memory())).open();
+    }
+
+    private static ClusterClient open(String state) {
+        return open(Map.of("scope", "shop", "memory", Map.of("state", state)));
+    }
+
+    @Test
+    void aWrongConfigurationIsNotAnOutage() {
+        assertThatThrownBy(() -> open(Map.of("scope", "shop")))
+                .isInstanceOf(ClientException.InvalidConfiguration.class)
+                .hasMessageContaining("add the section of a backend");
+        assertThatThrownBy(() ->
+                        open(
+                                Map.of(
+                                        "scope",
+                                        "shop",
+                                        "memory",
+                                        Map.of("state", "up"),
+                                        "ctl",
+                                        Map.of("certfile", "missing.pem"))))
+                .isInstanceOf(ClientException.InvalidConfiguration.class)
+                .hasCauseInstanceOf(IOException.class);
+        try (ClusterClient client = open("wrong")) {
+            assertThatThrownBy(client::state)
+                    .isInstanceOf(ClientException.InvalidConfiguration.class)
+                    .hasCauseInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void anOutageHasACauseAndNamesNoOption() {
+        try (ClusterClient client = open("down")) {
+            assertThatThrownBy(client::state)
+                    .isInstanceOf(ClientException.Unavailable.class)
+                    .hasCauseInstanceOf(IOException.class)
+                    .hasMessageEndingWith("check its address in the configuration");
+        }
+    }
+
+    @Test
+    void aRefusalNamesTheParameters() {
+        try (ClusterClient client = open("up")) {
+            assertThat(client.demoteCluster(new StandbySource(null, null, null, null)).message())
+                    .isEqualTo("At least host, port or restoreCommand should be specified");
+        }
+    }
+
+    @Test
+    void aDataSourceTellsAMissingPrimaryFromAWrongSetting() {
+        try (ClusterClient client = open("up");
+                PrimaryDataSource right = new PrimaryDataSource(client, "shop", Map.of());
+                PrimaryDataSource wrong =
+                        new PrimaryDataSource(client, "shop", Map.of("sslmode", "nonsense"))) {
+            right.setLoginTimeout(1);
+            assertThatThrownBy(() -> right.getConnection(null, null))
+                    .isInstanceOf(SQLTransientConnectionException.class)
+                    .hasMessageContaining("No primary");
+            assertThatThrownBy(wrong::getConnection).hasMessageContaining("Invalid sslmode");
+        }
+    }
+
+    @Test
+    void aClosedDataSourceOrClientSaysSo() {
+        ClusterClient client = open("up");
+        PrimaryDataSource first = new PrimaryDataSource(client, "shop", Map.of());
+        PrimaryDataSource second = new PrimaryDataSource(client, "shop", Map.of());
+        first.close();
+        assertThatThrownBy(first::getConnection)
+                .isInstanceOf(SQLException.class)
+                .hasMessageContaining("is closed");
+        client.close();
+        assertThatThrownBy(second::getConnection)
+                .isInstanceOf(SQLException.class)
+                .hasMessageContaining("client is closed");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.client;
+
+import org.jspecify.annotations.NullMarked;
