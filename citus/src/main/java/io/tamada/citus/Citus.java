@@ -10,6 +10,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,13 @@ public final class Citus implements AutoCloseable {
         if (event != null && here != null) {
             here.hear(event);
         }
+    }
+
+    /// Describes each group whose rows in `pg_dist_node` could not be corrected for 30 s, with the
+    /// last error. Empty except on the coordinator's primary.
+    public List<String> problems() {
+        Coordinator here = coordinator;
+        return here == null ? List.of() : here.problems();
     }
 
     /// Stops the background work. Leaves `pg_dist_node` unchanged.

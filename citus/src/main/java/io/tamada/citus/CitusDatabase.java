@@ -1,8 +1,6 @@
 package io.tamada.citus;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +49,8 @@ final class CitusDatabase {
     }
 
     private static void create(Connection connection, String name) throws SQLException {
-        try (PreparedStatement known =
-                connection.prepareStatement("SELECT 1 FROM pg_database WHERE datname = ?")) {
-            known.setString(1, name);
-            try (ResultSet found = known.executeQuery()) {
-                if (found.next()) {
-                    return;
-                }
-            }
+        if (Sql.finds(connection, "SELECT 1 FROM pg_database WHERE datname = ?", name)) {
+            return;
         }
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE " + statement.enquoteIdentifier(name, true));

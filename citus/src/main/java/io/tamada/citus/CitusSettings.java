@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The `citus` section of the configuration.
@@ -16,6 +17,20 @@ public record CitusSettings(int group, String database) {
 
     private static final String LIBRARIES = "shared_preload_libraries";
     private static final String PREPARED = "max_prepared_transactions";
+    private static final String CONNINFO = "citus.node_conninfo";
+
+    /// The default of Citus. Like any default, it applies only if the parameter is not set.
+    private static final String CITUS_CONNINFO = "sslmode=require";
+
+    /// Citus changes a primary's address only after the queries on it have ended. Without these
+    /// options, a query on a host that drops packets takes minutes to end, even when terminated.
+    private static final List<String> TCP_TIMEOUTS =
+            List.of(
+                    "tcp_user_timeout=10000",
+                    "keepalives_idle=5",
+                    "keepalives_interval=2",
+                    "keepalives_count=3");
+
     private static final int CONNECTIONS = 100;
 
     boolean isCoordinator() {
@@ -32,6 +47,7 @@ public record CitusSettings(int group, String database) {
         parameters.put(LIBRARIES, libraries(parameters.get(LIBRARIES)));
         parameters.put("wal_level", "logical");
         parameters.put("citus.local_hostname", localHost);
+        parameters.put(CONNINFO, conninfo(parameters.get(CONNINFO)));
         if (Values.integer(parameters.get(PREPARED)).orElse(0) == 0) {
             parameters.put(
                     PREPARED,
@@ -39,6 +55,21 @@ public record CitusSettings(int group, String database) {
         }
         root.put("parameters", parameters);
         return ConfigDocument.of(root);
+    }
+
+    /// Adds each timeout that the user has not set.
+    private static String conninfo(@Nullable Object given) {
+        String own = given == null ? CITUS_CONNINFO : given.toString();
+        List<String> options = new ArrayList<>();
+        for (String option : TCP_TIMEOUTS) {
+            String key = option.substring(0, option.indexOf('='));
+            if (!Pattern.compile("\\b" + key + "\\s*=").matcher(own).find()) {
+                options.add(option);
+            }
+        }
+        // The user's text is last, so that an empty value at its end stays empty.
+        options.add(own);
+        return String.join(" ", options).strip();
     }
 
     /// Citus must be the first library.

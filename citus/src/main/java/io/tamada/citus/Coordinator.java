@@ -1,58 +1,67 @@
 package io.tamada.citus;
 
+import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps `pg_dist_node` in sync with the leaders of the groups. Runs on every member of the
 /// coordinator group, but acts only on its primary.
 ///
-/// One thread does the work, at least once per `loop_wait`, and immediately on an event or a leader
-/// change. Only one primary change is in progress at a time; other updates wait until it is
-/// complete.
+/// One thread compares the table with the DCS, at least once per `loop_wait`, and immediately on an
+/// event or a role change. It never waits for a lock in Citus: [Handover] and [Registration] make
+/// the changes.
 final class Coordinator implements AutoCloseable {
 
-    private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
     private static final int WAITING_MAX = 100;
-
-    /// Each step applies one change to a group.
-    private static final int STEPS_MAX = 100;
-
-    /// Not every PostgreSQL version has all of these parameters.
-    private static final String NO_TIMEOUTS =
-            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN"
-                    + " ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')";
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final HaNode node;
-    private final Citus.Databases databases;
-    private final String database;
+    private final NodeMetadata.Source metadata;
     private final Groups groups;
+    private final Differences differences;
     private final BlockingQueue<Message> inbox = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final Subscription ownChanges;
     private final Thread thread;
-    private @Nullable Connection connection;
-    private @Nullable Handover handover;
-    private String lastProblem = "";
 
-    /// @param event null to refresh all groups
-    private record Message(@Nullable GroupEvent event, CountDownLatch done) {}
+    private final Map<Integer, Handover> handovers = new HashMap<>();
+
+    /// The `before_demote` events that wait for their turn, oldest first.
+    private final Map<Integer, Message> turns = new LinkedHashMap<>();
+
+    /// The leaders that have announced that they accept writes. Their published status may be
+    /// older.
+    private final Map<Integer, MemberName> promoted = new HashMap<>();
+
+    private @Nullable NodeMetadata reader;
+    private @Nullable Thread registration;
+
+    /// @param expiry when the sender stops waiting
+    private record Message(GroupEvent event, Deadline expiry, CountDownLatch done) {}
 
     Coordinator(
             HaNode node,
@@ -60,38 +69,40 @@ final class Coordinator implements AutoCloseable {
             String database,
             IntFunction<DistributedConfigStore> stores) {
         this.node = node;
-        this.databases = databases;
-        this.database = database;
-        groups = new Groups(stores, this::requestRefresh);
+        metadata = () -> NodeMetadata.open(databases, database);
+        groups = new Groups(stores, wakeUps::release);
+        differences = new Differences(node.time());
+        ownChanges =
+                node.listen(event -> {
+                    if (!(event instanceof HaEvent.Decided)) {
+                        wakeUps.release();
+                    }
+                });
         thread = Thread.ofVirtual().name("citus-coordinator").start(this::run);
-    }
-
-    private void requestRefresh() {
-        // Any queued message also triggers a refresh.
-        if (inbox.isEmpty()) {
-            boolean _ = inbox.offer(new Message(null, new CountDownLatch(1)));
-        }
     }
 
     /// Returns when the event has been processed or its timeout has expired.
     void hear(GroupEvent event) throws InterruptedException {
-        Message message = new Message(event, new CountDownLatch(1));
+        Message message =
+                new Message(
+                        event, Deadline.after(node.time(), event.timeout()), new CountDownLatch(1));
         if (inbox.offer(message)) {
+            wakeUps.release();
             boolean _ = message.done().await(event.timeout().toMillis(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    List<String> problems() {
+        return differences.problems();
     }
 
     private void run() {
         try {
             while (true) {
-                Message message = inbox.poll(pause().toMillis(), TimeUnit.MILLISECONDS);
-                try {
-                    cycle(message == null ? null : message.event());
-                } finally {
-                    if (message != null) {
-                        message.done().countDown();
-                    }
-                }
+                cycle();
+                Duration pause = differences.anyIsRecent() ? RETRY_DELAY : timings().loopWait();
+                boolean _ = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                wakeUps.drainPermits();
             }
         } catch (InterruptedException e) {
             // Closed.
@@ -100,15 +111,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    private Duration pause() {
-        Handover open = handover;
-        Duration usual = node.status().settings().timings().loopWait();
-        return open == null || open.until().remaining().compareTo(usual) > 0
-                ? usual
-                : open.until().remaining();
-    }
-
-    private void cycle(@Nullable GroupEvent event) throws InterruptedException {
+    private void cycle() throws InterruptedException {
         HaStatus status = node.status();
         ClusterView own = status.view();
         boolean leads =
@@ -120,158 +123,184 @@ final class Coordinator implements AutoCloseable {
             release();
             return;
         }
+        // A group whose change has just ended is not retried in the same cycle, or a change that
+        // fails at once would be repeated without a pause.
+        Set<Integer> changing = new HashSet<>(handovers.keySet());
+        handovers.values().removeIf(Handover::hasEnded);
         try {
-            if (event != null) {
-                follow(event);
-            }
-            if (handover != null && handover.until().hasPassed()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Citus: timed out waiting for a new primary in group {0}: resuming queries",
-                        Integer.toString(handover.group()));
-                connected().rollback();
-                end();
-            }
-            if (handover == null) {
-                refreshAll(own);
-            }
-            lastProblem = "";
+            followEvents();
+            changing.addAll(handovers.keySet());
+            compare(Group.coordinator(own, status.member()), changing);
         } catch (SQLException | IllegalArgumentException e) {
-            String problem = String.valueOf(e.getMessage());
-            if (!problem.equals(lastProblem)) {
-                lastProblem = problem;
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Citus: could not update pg_dist_node: {0}",
-                        problem);
-            }
-            disconnect();
+            differences.failed(Group.COORDINATOR, e.getMessage());
+            differences.observed(Set.of(Group.COORDINATOR));
+            closeReader();
         }
     }
 
-    /// Applies an event, but only if it comes from the group's current leader.
-    private void follow(GroupEvent event) throws SQLException, InterruptedException {
+    /// Planned stops take turns. Citus locks the table for each change until it commits, so a
+    /// second group would pause its queries only to wait. Its primary keeps serving instead.
+    private void followEvents() throws InterruptedException {
+        List<Message> arrived = new ArrayList<>();
+        inbox.drainTo(arrived);
+        for (Message message : arrived) {
+            Handover.Step step = verified(message);
+            if (step != null) {
+                Message superseded = turns.remove(message.event().group());
+                if (superseded != null) {
+                    superseded.done().countDown();
+                }
+                if (message.event().kind() == GroupEvent.Kind.BEFORE_DEMOTE) {
+                    turns.put(message.event().group(), message);
+                } else {
+                    follow(step);
+                }
+            }
+        }
+        for (Message message : List.copyOf(turns.values())) {
+            if (!isTurnTaken(message.event().group())) {
+                turns.remove(message.event().group());
+                // The leader may have changed during the wait.
+                Handover.Step step = message.expiry().hasPassed() ? null : verified(message);
+                if (step != null) {
+                    follow(step);
+                }
+            }
+        }
+    }
+
+    private boolean isTurnTaken(int group) {
+        return handovers.entrySet().stream()
+                .anyMatch(other -> other.getKey() != group && other.getValue().isPlanned());
+    }
+
+    /// Returns null, and ends the sender's wait, unless the sender is its group's current leader.
+    private Handover.@Nullable Step verified(Message message) throws InterruptedException {
+        GroupEvent event = message.event();
         ClusterView view = groups.readGroup(event.group(), readDeadline());
         MemberStatus leader = view == null ? null : view.leaderMember();
-        NodeAddress address = leader == null ? null : NodeAddress.of(leader.connUrl());
-        boolean elsewhere = handover != null && handover.group() != event.group();
-        if (view == null
-                || leader == null
-                || address == null
-                || elsewhere
-                || !leader.name().equals(event.leader())) {
-            return;
+        NodeAddress address =
+                leader != null && leader.name().equals(event.leader())
+                        ? NodeAddress.of(leader.connUrl())
+                        : null;
+        if (address == null) {
+            message.done().countDown();
+            return null;
         }
-        if (event.kind() != GroupEvent.Kind.AFTER_PROMOTE && handover == null) {
-            connected().setAutoCommit(false);
-            handover = new Handover(event.group(), Deadline.after(node.time(), event.timeout()));
+        return new Handover.Step(event, address, message.done());
+    }
+
+    private void follow(Handover.Step step) {
+        int group = step.event().group();
+        if (step.event().kind() == GroupEvent.Kind.AFTER_PROMOTE) {
+            promoted.put(group, step.event().leader());
+        } else {
+            promoted.remove(group);
         }
-        NodeMetadata nodes = new NodeMetadata(connected());
-        switch (event.kind()) {
-            case BEFORE_DEMOTE -> nodes.apply(nodes.read().parked(event.group()), event.cooldown());
-            case BEFORE_PROMOTE ->
-                    nodes.apply(nodes.read().promoted(event.group(), address), event.cooldown());
-            case AFTER_PROMOTE -> {
-                if (handover != null) {
-                    nodes.apply(nodes.read().promoted(event.group(), address), event.cooldown());
-                    connected().commit();
-                    end();
+        start(step);
+    }
+
+    private void start(Handover.Step step) {
+        int group = step.event().group();
+        Handover open = handovers.get(group);
+        if (open == null || !open.offer(step)) {
+            handovers.put(
+                    group,
+                    new Handover(step, metadata, node.time(), differences, wakeUps::release));
+        }
+    }
+
+    /// Starts the changes that the table needs.
+    ///
+    /// @param changing the groups whose primary's row is left alone
+    private void compare(Group own, Set<Integer> changing)
+            throws SQLException, InterruptedException {
+        NodeTable table = reader().read();
+        Set<Integer> known = new HashSet<>(table.groups());
+        known.addAll(promoted.keySet());
+        List<Group> all = new ArrayList<>(List.of(own));
+        groups.refreshAll(known, readDeadline())
+                .forEach((number, view) -> all.add(Group.of(number, view, promoted.get(number))));
+
+        Set<Integer> differing = new HashSet<>();
+        List<Group> unregistered = new ArrayList<>();
+        for (Group group : all) {
+            int number = group.number();
+            NodeAddress primary = group.primary();
+            if (primary != null && !table.promoted(number, primary).isEmpty()) {
+                differing.add(number);
+                if (!changing.contains(number)) {
+                    start(correction(number, primary));
                 }
-                reconcile(Group.led(event.group(), view, leader), NodeTable::next);
+            } else if (!table.registration(group).isEmpty()) {
+                differing.add(number);
+                // If Citus would refuse, the attempt is made only to report its error.
+                if (table.isSettled(all) || differences.lasts(number)) {
+                    unregistered.add(group);
+                }
             }
         }
-    }
-
-    private void end() throws SQLException {
-        handover = null;
-        connected().setAutoCommit(true);
-    }
-
-    private void refreshAll(ClusterView own) throws SQLException, InterruptedException {
-        List<Group> all = new ArrayList<>();
-        all.add(Group.of(Group.COORDINATOR, own));
-        groups.refreshAll(new NodeMetadata(connected()).read().groups(), readDeadline())
-                .forEach((number, view) -> all.add(Group.of(number, view)));
-        // Citus can add and remove servers only while the primaries of all groups are reachable.
-        Set<String> problems = new LinkedHashSet<>();
-        all.forEach(group -> attempt(group, NodeTable::nextOfPrimary, problems));
-        all.forEach(group -> attempt(group, NodeTable::next, problems));
-        if (!problems.isEmpty()) {
-            throw new SQLException(String.join("; ", problems));
+        differences.observed(differing);
+        if (!unregistered.isEmpty()
+                && handovers.isEmpty()
+                && (registration == null || !registration.isAlive())) {
+            registration =
+                    Thread.ofVirtual()
+                            .name("citus-registration")
+                            .start(new Registration(metadata, differences, unregistered));
         }
     }
 
-    /// A failure in one group does not affect the others.
-    private void attempt(
-            Group group,
-            BiFunction<NodeTable, Group, List<NodeChange>> steps,
-            Set<String> problems) {
-        try {
-            reconcile(group, steps);
-        } catch (SQLException e) {
-            problems.add("group " + group.number() + ": " + e.getMessage());
-            disconnect();
-        }
+    /// The step for a new primary that has sent no event.
+    private Handover.Step correction(int group, NodeAddress primary) {
+        MemberName self = node.status().member().name();
+        return new Handover.Step(
+                GroupEvent.of(GroupEvent.Kind.AFTER_PROMOTE, group, self, timings()),
+                primary,
+                new CountDownLatch(1));
     }
 
-    private void reconcile(Group group, BiFunction<NodeTable, Group, List<NodeChange>> steps)
-            throws SQLException {
-        NodeMetadata nodes = new NodeMetadata(connected());
-        for (int step = 0; step < STEPS_MAX; step++) {
-            List<NodeChange> changes = steps.apply(nodes.read(), group);
-            if (changes.isEmpty()) {
-                return;
-            }
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "Citus: group {0}: {1}",
-                    Integer.toString(group.number()),
-                    changes);
-            connected().setAutoCommit(changes.size() == 1);
-            nodes.apply(changes, node.status().settings().timings().retryTimeout());
-            if (changes.size() > 1) {
-                connected().commit();
-            }
-            connected().setAutoCommit(true);
-        }
+    private HaTimings timings() {
+        return node.status().settings().timings();
     }
 
     private Deadline readDeadline() {
-        return Deadline.after(node.time(), node.status().settings().timings().retryTimeout());
+        return Deadline.after(node.time(), timings().retryTimeout());
     }
 
-    private Connection connected() throws SQLException {
-        Connection open = connection;
-        if (open == null) {
-            open = databases.open(database);
-            connection = open;
-            // During a primary change, the transaction stays idle until the next event.
-            Sql.run(open, NO_TIMEOUTS);
+    private NodeMetadata reader() throws SQLException {
+        if (reader == null) {
+            reader = metadata.open();
         }
-        return open;
+        return reader;
+    }
+
+    private void closeReader() {
+        if (reader != null) {
+            reader.close();
+            reader = null;
+        }
     }
 
     private void release() {
-        groups.close();
-        disconnect();
-    }
-
-    /// Closing the connection rolls back uncommitted changes.
-    private void disconnect() {
-        handover = null;
-        Connection open = connection;
-        connection = null;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (SQLException e) {
-                LOG.log(System.Logger.Level.DEBUG, "Could not close the connection", e);
-            }
+        List<Message> unanswered = new ArrayList<>(turns.values());
+        inbox.drainTo(unanswered);
+        unanswered.forEach(message -> message.done().countDown());
+        turns.clear();
+        handovers.values().forEach(Handover::close);
+        handovers.clear();
+        promoted.clear();
+        if (registration != null) {
+            registration.interrupt();
         }
+        differences.observed(Set.of());
+        groups.close();
+        closeReader();
     }
 
     @Override
     public void close() {
+        ownChanges.close();
         thread.interrupt();
     }
 }

@@ -67,9 +67,9 @@ final class CoordinatorNotifier implements AutoCloseable {
     }
 
     /// Returns when the coordinator has processed the event or the timeout has expired. The timeout
-    /// includes the cooldown for running transactions.
+    /// includes the planned stops of other groups, and the cooldown for running transactions.
     void sendAndWait(GroupEvent event) throws InterruptedException {
-        Duration timeout = event.cooldown().plus(TIMEOUT);
+        Duration timeout = event.timeout();
         Future<?> sent = thread.submit(() -> deliver(event, timeout));
         try {
             sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

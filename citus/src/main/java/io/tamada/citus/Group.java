@@ -1,7 +1,10 @@
 package io.tamada.citus;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Values;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,37 +14,57 @@ import org.jspecify.annotations.Nullable;
 /// @param primary the server that accepts writes; null during a primary change, when nothing may be
 ///   updated
 /// @param standbys the servers available for reads
-record Group(int number, @Nullable NodeAddress primary, Set<NodeAddress> standbys) {
+/// @param retired whether the operator wants the group removed from Citus
+record Group(
+        int number, @Nullable NodeAddress primary, Set<NodeAddress> standbys, boolean retired) {
 
     /// The number of the coordinator group.
     static final int COORDINATOR = 0;
+
+    /// The key in a worker group's dynamic configuration.
+    private static final String RETIRED = "citus_retired";
 
     Group {
         standbys = Set.copyOf(standbys);
     }
 
-    /// Builds the group from the status that its members publish.
-    static Group of(int number, ClusterView view) {
+    /// Builds a worker group from the status that its members publish.
+    ///
+    /// @param promoted the member that last announced that it accepts writes; null if none has
+    static Group of(int number, ClusterView view, @Nullable MemberName promoted) {
+        boolean retired =
+                view.config() != null
+                        && Values.bool(view.config().value().at(RETIRED)).orElse(false);
         MemberStatus leader = view.leaderMember();
-        if (leader == null || !leader.isPrimary() || !leader.isRunning()) {
-            return new Group(number, null, Set.of());
+        if (leader == null
+                || !(leader.name().equals(promoted)
+                        || (leader.isPrimary() && leader.isRunning()))) {
+            return new Group(number, null, Set.of(), retired);
         }
-        return led(number, view, leader);
+        return new Group(
+                number, NodeAddress.of(leader.connUrl()), standbys(view, leader.name()), retired);
     }
 
-    /// Builds the group for a leader that has announced that it accepts writes. Its published
-    /// status may be older.
-    static Group led(int number, ClusterView view, MemberStatus leader) {
+    /// Builds the coordinator group on its primary, whose published status may be older.
+    static Group coordinator(ClusterView view, MemberSettings primary) {
+        return new Group(
+                COORDINATOR,
+                NodeAddress.of(primary.connUrl()),
+                standbys(view, primary.name()),
+                false);
+    }
+
+    private static Set<NodeAddress> standbys(ClusterView view, MemberName leader) {
         Set<NodeAddress> standbys = new HashSet<>();
         for (MemberStatus member : view.members().values()) {
             NodeAddress address = NodeAddress.of(member.connUrl());
             if (address != null
-                    && !member.name().equals(leader.name())
+                    && !member.name().equals(leader)
                     && member.isRunning()
                     && !member.tags().noLoadBalance()) {
                 standbys.add(address);
             }
         }
-        return new Group(number, NodeAddress.of(leader.connUrl()), standbys);
+        return standbys;
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.ha.time.Deadline;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,6 +100,13 @@ final class Groups implements AutoCloseable {
                 numbers.add(number + 1);
             }
         }
+        // Events may name any number, and each group that is read has a DCS client.
+        for (Integer number : Set.copyOf(watched.keySet())) {
+            if (!numbers.contains(number)) {
+                Objects.requireNonNull(watched.remove(number)).close();
+            }
+        }
+        unreachable.retainAll(numbers);
         return found;
     }
 

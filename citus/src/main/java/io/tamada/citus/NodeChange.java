@@ -10,6 +10,6 @@ sealed interface NodeChange {
     /// is never replaced.
     record Move(int node, NodeAddress to) implements NodeChange {}
 
-    /// Removes a standby.
+    /// Removes a standby, or the primary of a retired group.
     record Remove(NodeAddress address) implements NodeChange {}
 }

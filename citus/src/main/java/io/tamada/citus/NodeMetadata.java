@@ -8,22 +8,69 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads `pg_dist_node` on the coordinator and changes it with the Citus functions. Changes take
-/// effect when the connection's transaction commits.
-final class NodeMetadata {
+/// A connection that reads `pg_dist_node` on the coordinator and changes it with the Citus
+/// functions.
+final class NodeMetadata implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(NodeMetadata.class.getName());
 
     private static final String ROWS =
-            "SELECT nodeid, groupid, nodename, nodeport, noderole = 'primary'"
+            "SELECT nodeid, groupid, nodename, nodeport, noderole = 'primary',"
+                    + " noderole = 'primary' AND isactive AND hasmetadata AND NOT metadatasynced"
                     + " FROM pg_dist_node ORDER BY nodeid";
+
+    /// Reference tables, which every node has, use the replication model `t`.
+    private static final String SHARDS =
+            "SELECT 1 FROM pg_dist_placement JOIN pg_dist_shard USING (shardid)"
+                    + " JOIN pg_dist_partition USING (logicalrelid)"
+                    + " WHERE groupid = ? AND repmodel <> 't' LIMIT 1";
+
+    /// Not every PostgreSQL version has all of these parameters.
+    private static final String NO_IDLE_TIMEOUTS =
+            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN"
+                    + " ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')";
+
+    /// Opens a new connection for each call.
+    interface Source {
+        NodeMetadata open() throws SQLException;
+    }
 
     private final Connection connection;
 
-    NodeMetadata(Connection connection) {
+    private NodeMetadata(Connection connection) {
         this.connection = connection;
+    }
+
+    static NodeMetadata open(Citus.Databases databases, String database) throws SQLException {
+        NodeMetadata nodes = new NodeMetadata(databases.open(database));
+        try {
+            // A connection stays idle between cycles, and a transaction between events.
+            Sql.run(nodes.connection, NO_IDLE_TIMEOUTS);
+            return nodes;
+        } catch (SQLException e) {
+            nodes.close();
+            throw e;
+        }
+    }
+
+    /// Starts a transaction. Without one, each change takes effect at once.
+    ///
+    /// @param timeout the limit for each statement, including its wait for locks
+    void begin(Duration timeout) throws SQLException {
+        Sql.run(
+                connection,
+                "SELECT set_config('statement_timeout', ?, false)",
+                Long.toString(Math.max(1, timeout.toMillis())));
+        connection.setAutoCommit(false);
+    }
+
+    void commit() throws SQLException {
+        connection.commit();
     }
 
     NodeTable read() throws SQLException {
         List<NodeTable.Row> rows = new ArrayList<>();
+        boolean synced = true;
         try (Statement statement = connection.createStatement();
                 ResultSet found = statement.executeQuery(ROWS)) {
             while (found.next()) {
@@ -33,13 +80,18 @@ final class NodeMetadata {
                                 found.getInt(2),
                                 new NodeAddress(found.getString(3), found.getInt(4)),
                                 found.getBoolean(5)));
+                synced &= !found.getBoolean(6);
             }
         }
-        return new NodeTable(rows);
+        return new NodeTable(rows, synced);
+    }
+
+    boolean hasShards(int group) throws SQLException {
+        return Sql.finds(connection, SHARDS, group);
     }
 
     /// @param cooldown how long transactions on a node may continue when its address changes
-    void apply(List<NodeChange> changes, Duration cooldown) throws SQLException {
+    void apply(int number, List<NodeChange> changes, Duration cooldown) throws SQLException {
         for (NodeChange change : changes) {
             switch (change) {
                 case NodeChange.Add(int group, NodeAddress address, boolean primary) ->
@@ -65,6 +117,21 @@ final class NodeMetadata {
                                 address.host(),
                                 address.port());
             }
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Citus: group {0}: {1}",
+                    Integer.toString(number),
+                    change);
+        }
+    }
+
+    /// Rolls back uncommitted changes.
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            LOG.log(System.Logger.Level.DEBUG, "Could not close the connection", e);
         }
     }
 }

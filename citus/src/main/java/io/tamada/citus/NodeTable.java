@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// [NodeMetadata] applies the changes.
 ///
 /// Each address is in one row, and each group has one row for its primary.
-record NodeTable(List<Row> rows) {
+///
+/// @param synced whether every worker has the current metadata
+record NodeTable(List<Row> rows, boolean synced) {
 
     /// @param node the node ID
     /// @param primary whether the node receives writes
@@ -28,40 +30,54 @@ record NodeTable(List<Row> rows) {
         return groups;
     }
 
-    /// Returns the next changes for this group, to be applied atomically. Empty if the table is up
-    /// to date or the group's primary is changing.
-    List<NodeChange> next(Group group) {
-        List<NodeChange> first = nextOfPrimary(group);
-        return first.isEmpty() && group.primary() != null ? standbys(group) : first;
+    /// Whether Citus can be expected to add and remove rows: it needs current metadata on the
+    /// workers, and all primaries reachable except one that it removes.
+    boolean isSettled(List<Group> groups) {
+        return synced
+                && groups.stream()
+                        .allMatch(group -> {
+                            Row primary = primaryOf(group.number());
+                            return primary == null
+                                    || group.retired()
+                                    || primary.address().equals(group.primary());
+                        });
     }
 
-    /// Returns the next changes for the group's primary only.
-    List<NodeChange> nextOfPrimary(Group group) {
+    /// Returns the next row to add or remove for this group. Empty if there is none, or if the
+    /// group's primary is changing.
+    List<NodeChange> registration(Group group) {
+        Row primary = primaryOf(group.number());
         NodeAddress leader = group.primary();
+        if (group.retired()) {
+            // The primary goes first: Citus removes nothing else while it is unreachable.
+            return primary == null
+                    ? standbys(group.number(), Set.of())
+                    : List.of(new NodeChange.Remove(primary.address()));
+        }
         if (leader == null) {
             return List.of();
         }
-        if (primaryOf(group.number()) == null) {
+        if (primary == null) {
             // A standby's row cannot become the primary's.
             return List.of(
                     at(leader) == null
                             ? new NodeChange.Add(group.number(), leader, true)
                             : new NodeChange.Remove(leader));
         }
-        return promoted(group.number(), leader);
+        return primary.address().equals(leader)
+                ? standbys(group.number(), group.standbys())
+                : List.of();
     }
 
-    private List<NodeChange> standbys(Group group) {
+    private List<NodeChange> standbys(int group, Set<NodeAddress> wanted) {
         for (Row row : rows) {
-            if (row.group() == group.number()
-                    && !row.primary()
-                    && !group.standbys().contains(row.address())) {
+            if (row.group() == group && !row.primary() && !wanted.contains(row.address())) {
                 return List.of(new NodeChange.Remove(row.address()));
             }
         }
-        return group.standbys().stream()
+        return wanted.stream()
                 .filter(address -> at(address) == null)
-                .<NodeChange>map(address -> new NodeChange.Add(group.number(), address, false))
+                .<NodeChange>map(address -> new NodeChange.Add(group, address, false))
                 .limit(1)
                 .toList();
     }

@@ -10,13 +10,19 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 
 /// Citus's table of nodes behind as much of JDBC as is used for it. As with Citus, servers are
 /// added and removed only while the primaries of all groups are reached.
 final class CitusDatabaseInMemory implements Citus.Databases {
 
     private final Set<NodeAddress> lost;
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final Map<Integer, CountDownLatch> queries = new ConcurrentHashMap<>();
     private volatile NodeTable table;
 
     CitusDatabaseInMemory(NodeTable table, Set<NodeAddress> lost) {
@@ -26,6 +32,20 @@ final class CitusDatabaseInMemory implements Citus.Databases {
 
     NodeTable table() {
         return table;
+    }
+
+    /// The changes that have been attempted and the commits, in order.
+    List<String> calls() {
+        return calls;
+    }
+
+    /// Starts a query on a node. Updates of the node wait until the result is counted down.
+    CountDownLatch query(int node) {
+        return queries.computeIfAbsent(node, _ -> new CountDownLatch(1));
+    }
+
+    synchronized void synced(boolean synced) {
+        table = new NodeTable(table.rows(), synced);
     }
 
     @Override
@@ -42,6 +62,7 @@ final class CitusDatabaseInMemory implements Citus.Databases {
                                                             ? rows()
                                                             : null);
                             case "prepareStatement" -> statement((String) given[0]);
+                            case "commit" -> calls.add("commit");
                             default -> null;
                         });
     }
@@ -58,14 +79,18 @@ final class CitusDatabaseInMemory implements Citus.Databases {
                         });
     }
 
-    private boolean execute(String sql, List<Object> values) throws SQLException {
+    private boolean execute(String sql, List<Object> values)
+            throws SQLException, InterruptedException {
         if (sql.contains("citus_update_node")) {
+            calls.add("update " + values.get(1));
+            queries.getOrDefault((int) values.get(0), new CountDownLatch(0)).await();
             change(new NodeChange.Move((int) values.get(0), address(values, 1)));
         } else if (sql.contains("citus_add_node")) {
             reachPrimaries();
             boolean primary = values.get(3).equals("primary");
             change(new NodeChange.Add((int) values.get(2), address(values, 0), primary));
         } else if (sql.contains("citus_remove_node")) {
+            calls.add("remove " + values.get(0));
             reachPrimaries();
             change(new NodeChange.Remove(address(values, 0)));
         }
@@ -76,8 +101,8 @@ final class CitusDatabaseInMemory implements Citus.Databases {
         return new NodeAddress((String) values.get(at), (int) values.get(at + 1));
     }
 
-    private void change(NodeChange change) {
-        table = NodeTableTest.changed(table, change);
+    private synchronized void change(NodeChange change) {
+        table = new NodeTable(NodeTableTest.changed(table, change).rows(), table.synced());
     }
 
     private void reachPrimaries() throws SQLException {
@@ -89,7 +114,8 @@ final class CitusDatabaseInMemory implements Citus.Databases {
     }
 
     private ResultSet rows() {
-        Iterator<NodeTable.Row> rest = table.rows().iterator();
+        NodeTable seen = table;
+        Iterator<NodeTable.Row> rest = seen.rows().iterator();
         List<NodeTable.Row> read = new ArrayList<>();
         return as(
                 ResultSet.class,
@@ -103,7 +129,8 @@ final class CitusDatabaseInMemory implements Citus.Databases {
                                         default -> read.getLast().address().port();
                                     };
                             case "getString" -> read.getLast().address().host();
-                            case "getBoolean" -> read.getLast().primary();
+                            case "getBoolean" ->
+                                    (int) given[0] == 5 ? read.getLast().primary() : !seen.synced();
                             default -> null;
                         });
     }

@@ -29,11 +29,22 @@ class CitusSettingsTest {
                                 "max_prepared_transactions",
                                 200L,
                                 "citus.local_hostname",
-                                "10.0.0.1"));
+                                "10.0.0.1",
+                                "citus.node_conninfo",
+                                "tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2"
+                                        + " keepalives_count=3 sslmode=require"));
         assertThat(
                         parameters(Map.of("shared_preload_libraries", "auto_explain, citus"))
                                 .at("shared_preload_libraries"))
                 .isEqualTo("citus,auto_explain");
+    }
+
+    @Test
+    void theUsersConnectionOptionsAreKept() {
+        String own = "sslmode=verify-full keepalives_idle = 60 sslrootcert='/a b/ca.pem'";
+        assertThat(parameters(Map.of("citus.node_conninfo", own)).at("citus.node_conninfo"))
+                .isEqualTo(
+                        "tcp_user_timeout=10000 keepalives_interval=2 keepalives_count=3 " + own);
     }
 
     @Test

@@ -7,8 +7,10 @@ import io.tamada.ha.HaAgent;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -17,6 +19,7 @@ import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FakeReplication;
 import io.tamada.testkit.FakeWork;
 import io.tamada.testkit.InMemoryStore;
+import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.NoPeers;
 import io.tamada.testkit.StoreFaults;
 import io.tamada.testkit.StoreNetwork;
@@ -26,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /// The coordinator finds out by itself what no group has told it.
@@ -44,6 +49,10 @@ class CoordinatorTest {
 
     /// A group's only member that is left.
     private HaAgent member(int group, String name) {
+        return member(group, name, 1);
+    }
+
+    private HaAgent member(int group, String name, long loopWait) {
         MemberName member = MemberName.of(name);
         HaAgent agent =
                 HaAgent.builder()
@@ -61,10 +70,46 @@ class CoordinatorTest {
                                                 waiter,
                                                 _ -> FakeWork.Course.of(Duration.ofMillis(5))))
                         .peers(new NoPeers())
-                        .config(ConfigDocument.of(Map.of("loop_wait", 1L)))
+                        .config(
+                                ConfigDocument.of(
+                                        Map.of("loop_wait", loopWait, "ttl", loopWait + 30)))
                         .build();
         agent.start();
         return agent;
+    }
+
+    private Coordinator coordinator(HaAgent member, CitusDatabaseInMemory database) {
+        return new Coordinator(
+                member,
+                database,
+                "shop",
+                group -> store(group, "coordinator", StoreNetwork.PERFECT));
+    }
+
+    private static CitusDatabaseInMemory database(Row... rows) {
+        return new CitusDatabaseInMemory(new NodeTable(List.of(rows), true), Set.of());
+    }
+
+    private static void awaitRow(CitusDatabaseInMemory database, Row row) {
+        Eventually.await("the table has " + row, () -> database.table().rows().contains(row));
+    }
+
+    private static void awaitPrimaries(HaAgent... members) {
+        for (HaAgent member : members) {
+            Eventually.await(
+                    "the member leads",
+                    () -> {
+                        ClusterView view = member.status().view();
+                        return member.status().role() == MemberRole.PRIMARY
+                                && view != null
+                                && view.systemId() != null
+                                && view.leaderMember() != null;
+                    });
+        }
+    }
+
+    private static GroupEvent event(GroupEvent.Kind kind, int group, String leader) {
+        return new GroupEvent(kind, group, MemberName.of(leader), Duration.ofHours(1), TTL);
     }
 
     private static Row row(int node, int group, String host, boolean primary) {
@@ -80,17 +125,13 @@ class CoordinatorTest {
                                         row(1, 0, "c1", true),
                                         row(2, 0, "c2", false),
                                         row(3, 2, "b1", true),
-                                        row(4, 2, "b2", false))),
+                                        row(4, 2, "b2", false)),
+                                true),
                         Set.of(new NodeAddress("c1", 5432), new NodeAddress("b1", 5432)));
         try (HaAgent c2 = member(0, "c2");
                 HaAgent _ = member(1, "a1");
                 HaAgent _ = member(2, "b2");
-                Coordinator _ =
-                        new Coordinator(
-                                c2,
-                                database,
-                                "shop",
-                                group -> store(group, "coordinator", StoreNetwork.PERFECT))) {
+                Coordinator _ = coordinator(c2, database)) {
             Eventually.await(
                     "the table shows who is left, and the new group",
                     () ->
@@ -102,6 +143,93 @@ class CoordinatorTest {
                                                             row(1, 0, "c2", true),
                                                             row(3, 2, "b2", true))));
         }
+    }
+
+    @Test
+    void aGroupDoesNotWaitForTheQueriesOfAnother() {
+        CitusDatabaseInMemory database =
+                database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
+        CountDownLatch query = database.query(2);
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent _ = member(1, "a2");
+                Coordinator _ = coordinator(c1, database)) {
+            Eventually.await("group 1 waits", () -> database.calls().contains("update a2"));
+            try (HaAgent _ = member(2, "b2")) {
+                awaitRow(database, row(3, 2, "b2", true));
+            }
+            query.countDown();
+            awaitRow(database, row(2, 1, "a2", true));
+        }
+    }
+
+    @Test
+    void aSecondPlannedStopIsAnsweredOnlyAfterItsQueriesArePaused() throws Exception {
+        CitusDatabaseInMemory database =
+                database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
+        try (HaAgent c1 = member(0, "c1");
+                HaAgent a1 = member(1, "a1");
+                HaAgent b1 = member(2, "b1");
+                Coordinator coordinator = coordinator(c1, database)) {
+            awaitPrimaries(c1, a1, b1);
+            coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 1, "a1"));
+            FutureTask<List<String>> second =
+                    new FutureTask<>(() -> {
+                        coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
+                        return List.copyOf(database.calls());
+                    });
+            Thread sender = Thread.ofVirtual().start(second);
+            Eventually.await(
+                    "the second event has been sent",
+                    () -> second.isDone() || sender.getState() == Thread.State.TIMED_WAITING);
+            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+
+            assertThat(second.get())
+                    .containsExactly(
+                            "update a1-demoted", "update a1", "commit", "update b1-demoted");
+        }
+    }
+
+    @Test
+    void noRowIsRemovedWhileCitusSynchronizesItsMetadata() {
+        CitusDatabaseInMemory database = database(row(1, 0, "c1", true), row(2, 0, "c2", false));
+        database.synced(false);
+        try (HaAgent c2 = member(0, "c2");
+                Coordinator _ = coordinator(c2, database)) {
+            awaitRow(database, row(1, 0, "c2", true));
+            Eventually.holdsFor(
+                    "no removal is attempted",
+                    Duration.ofSeconds(2),
+                    () -> !database.calls().contains("remove c1"));
+            database.synced(true);
+            Eventually.await("the row is removed", () -> database.table().rows().size() == 1);
+        }
+    }
+
+    @Test
+    void aNewCoordinatorCorrectsItsRowWithoutWaitingForLoopWait() {
+        CitusDatabaseInMemory database = database(row(1, 0, "c1", true));
+        try (HaAgent c2 = member(0, "c2", 3600);
+                Coordinator _ = coordinator(c2, database)) {
+            awaitRow(database, row(1, 0, "c2", true));
+        }
+    }
+
+    @Test
+    void onlyAFailureThatLastsIsAProblem() {
+        ManualTime clock = new ManualTime();
+        Differences differences = new Differences(clock);
+        differences.observed(Set.of(2));
+        differences.failed(2, "b1:5432 is a metadata node, but is out of sync");
+        assertThat(differences.problems()).isEmpty();
+
+        clock.advance(Differences.GRACE);
+        assertThat(differences.problems())
+                .singleElement()
+                .asString()
+                .contains("group 2", "out of sync");
+
+        differences.observed(Set.of());
+        assertThat(differences.problems()).isEmpty();
     }
 
     @Test

@@ -25,7 +25,7 @@ class NodeTableTest {
             for (Set<NodeAddress> standbys : subsets(SERVERS)) {
                 standbys.remove(leader);
                 for (NodeTable before : tables()) {
-                    NodeTable after = inLine(before, new Group(1, leader, standbys));
+                    NodeTable after = inLine(before, new Group(1, leader, standbys, false));
                     Set<Row> expected = new HashSet<>();
                     standbys.forEach(s -> expected.add(new Row(0, 1, s, false)));
                     expected.add(new Row(0, 1, leader, true));
@@ -44,15 +44,28 @@ class NodeTableTest {
     @Test
     void nothingIsTouchedWhileThePrimaryChanges() {
         assertThat(
-                        new NodeTable(List.of(new Row(1, 1, SERVERS.getFirst(), true)))
-                                .next(new Group(1, null, Set.of())))
+                        new NodeTable(List.of(new Row(1, 1, SERVERS.getFirst(), true)), true)
+                                .registration(new Group(1, null, Set.of(), false)))
                 .isEmpty();
+    }
+
+    @Test
+    void aRetiredGroupLosesAllRowsAndItsPrimaryFirst() {
+        for (NodeTable before : tables()) {
+            Group retired = new Group(1, null, Set.of(), true);
+            assertThat(inLine(before, retired).rows()).isEmpty();
+            for (NodeChange first : before.registration(retired)) {
+                assertThat(primary(changed(before, first))).isZero();
+            }
+        }
     }
 
     private static NodeTable inLine(NodeTable table, Group group) {
         NodeTable now = table;
         for (int step = 0; step < STEPS_MAX; step++) {
-            List<NodeChange> changes = now.next(group);
+            List<NodeChange> changes =
+                    group.primary() == null ? List.of() : now.promoted(1, group.primary());
+            changes = changes.isEmpty() ? now.registration(group) : changes;
             if (changes.isEmpty()) {
                 return now;
             }
@@ -70,15 +83,14 @@ class NodeTableTest {
             case NodeChange.Add(int group, NodeAddress address, boolean primary) ->
                     rows.add(new Row(100 + rows.size(), group, address, primary));
             case NodeChange.Remove(NodeAddress address) ->
-                    assertThat(rows.removeIf(r -> r.address().equals(address) && !r.primary()))
-                            .isTrue();
+                    assertThat(rows.removeIf(r -> r.address().equals(address))).isTrue();
             case NodeChange.Move(int node, NodeAddress to) ->
                     rows.replaceAll(
                             r -> r.node() == node ? new Row(node, r.group(), to, r.primary()) : r);
         }
         assertThat(rows.stream().map(Row::address)).doesNotHaveDuplicates();
         assertThat(rows.stream().filter(Row::primary).map(Row::group)).doesNotHaveDuplicates();
-        return new NodeTable(rows);
+        return new NodeTable(rows, true);
     }
 
     private static Row unnumbered(Row row) {
@@ -95,13 +107,13 @@ class NodeTableTest {
         for (Set<NodeAddress> standbys : subsets(SERVERS)) {
             List<Row> rows = new ArrayList<>();
             standbys.forEach(s -> rows.add(new Row(rows.size() + 1, 1, s, false)));
-            tables.add(new NodeTable(rows));
+            tables.add(new NodeTable(rows, true));
             for (NodeAddress primary : SERVERS) {
                 for (NodeAddress address : List.of(primary, primary.parked())) {
                     if (!standbys.contains(primary)) {
                         List<Row> all = new ArrayList<>(rows);
                         all.add(new Row(50, 1, address, true));
-                        tables.add(new NodeTable(all));
+                        tables.add(new NodeTable(all, true));
                     }
                 }
             }

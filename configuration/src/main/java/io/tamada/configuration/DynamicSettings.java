@@ -155,6 +155,11 @@ final class DynamicSettings {
                             LISTING,
                             "Replication slots that the agent does not manage or drop."),
                     dynamic(
+                                    "citus_retired",
+                                    FLAG,
+                                    "Retires this Citus worker group: the coordinator removes it from `pg_dist_node` when it has no shards.")
+                            .or("false"),
+                    dynamic(
                             "chaos",
                             choice("allowed"),
                             "Marks a test cluster: allows `tamadactl chaos` to inject faults."));

@@ -13,9 +13,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,8 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A coordinator and one group of workers, two members each: the coordinator's table of nodes
-/// follows whoever leads them.
+/// A coordinator and groups of workers, two members each: the coordinator's table of nodes follows
+/// whoever leads them.
 @Tag("integration")
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("full")
@@ -35,8 +41,13 @@ class CitusTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    private static final String LOCK_WAITS =
+            "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted";
+
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
+    private Path programs;
+    private Dcs dcs;
     private Cluster coordinators;
     private Cluster workers;
 
@@ -47,17 +58,17 @@ class CitusTest {
 
     @BeforeEach
     void start() throws IOException {
-        Path programs = CitusStandIn.install(folder.resolve("postgresql"));
-        Dcs dcs = Dcs.etcd(clusters.etcd(folder).port());
-        coordinators = group(0, programs, dcs);
-        workers = group(1, programs, dcs);
+        programs = CitusStandIn.install(folder.resolve("postgresql"));
+        dcs = Dcs.etcd(clusters.etcd(folder).port());
+        coordinators = group(0);
+        workers = group(1);
         coordinators.start();
         workers.start();
         coordinators.awaitHealthy();
         workers.awaitHealthy();
     }
 
-    private Cluster group(int number, Path programs, Dcs dcs) throws IOException {
+    private Cluster group(int number) throws IOException {
         return clusters.in(folder.resolve("group" + number))
                 .members(2)
                 .dcs(dcs)
@@ -76,7 +87,7 @@ class CitusTest {
         // Whoever asks where to write waits for the end of the switchover, and is never sent away.
         AtomicBoolean over = new AtomicBoolean();
         AtomicInteger found = new AtomicInteger();
-        CompletableFuture<Void> client = CompletableFuture.runAsync(() -> route(over, found));
+        CompletableFuture<Void> client = CompletableFuture.runAsync(() -> route(1, over, found));
         Eventually.await("a client asks", () -> client.isDone() || found.get() > 0);
         workers.switchOver(first, second);
         awaitTable(second);
@@ -101,6 +112,123 @@ class CitusTest {
         assertThat(coordinators.control("", "list").out())
                 .contains("+ Citus cluster: demo")
                 .contains("| Group |");
+    }
+
+    @Test
+    void twoGroupsSwitchOverAtOnceWithoutClientErrors() throws Exception {
+        List<Cluster> both = List.of(workers, secondGroup());
+        AtomicBoolean over = new AtomicBoolean();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> clients = new ArrayList<>();
+            try {
+                for (int group : List.of(1, 2)) {
+                    AtomicInteger found = new AtomicInteger();
+                    clients.add(threads.submit(() -> route(group, over, found)));
+                    Eventually.await("a client asks", () -> found.get() > 0);
+                }
+                List<Callable<Member>> switchovers = new ArrayList<>();
+                for (Cluster group : both) {
+                    Member leader = group.awaitPrimary();
+                    group.awaitSynchronousStandby();
+                    switchovers.add(() -> {
+                        group.switchOver(leader, other(group, leader));
+                        return other(group, leader);
+                    });
+                }
+                for (Future<Member> promoted : threads.invokeAll(switchovers)) {
+                    awaitPrimaryRow(promoted.get());
+                }
+            } finally {
+                over.set(true);
+            }
+            for (Future<?> client : clients) {
+                client.get();
+            }
+        }
+        assertThat(coordinators.logs()).doesNotContain("out of sync");
+    }
+
+    @Test
+    void aGroupFailsOverWhileAnotherWaitsForAQueryThatCannotBeTerminated() throws Exception {
+        Cluster second = secondGroup();
+        workers.awaitSynchronousStandby();
+        second.awaitSynchronousStandby();
+        // Like a backend that sends a cancel request to a dead host, this keeps its locks.
+        sql("BEGIN; SELECT citus.query(1); PREPARE TRANSACTION 'hanging'");
+        Member waiting = failOver(workers);
+        Eventually.await(
+                "the update of group 1 waits",
+                PATIENCE,
+                () -> coordinators.awaitPrimary().query(LOCK_WAITS).equals("1"));
+
+        awaitPrimaryRow(failOver(second));
+        assertThat(node(waiting).primary()).isFalse();
+
+        sql("ROLLBACK PREPARED 'hanging'");
+        awaitPrimaryRow(waiting);
+    }
+
+    @Test
+    void aRetiredGroupIsRemovedWhenItHasNoShardsAndStaysRemoved() throws Exception {
+        Member primary = workers.awaitPrimary();
+        awaitTable(primary);
+        sql("INSERT INTO pg_dist_placement VALUES (1, 1), (2, 1)");
+        retire(true);
+        Eventually.await(
+                "the log names the shards",
+                PATIENCE,
+                () -> coordinators.awaitPrimary().log().contains("still has shards"));
+        assertThat(nodes()).hasSize(4);
+
+        sql("SELECT citus_drain_node('127.0.0.1', " + primary.postgresPort() + ")");
+        Eventually.await("the group is removed", PATIENCE, () -> nodes().size() == 2);
+        workers.awaitSynchronousStandby();
+        workers.switchOver(primary, other(workers, primary));
+        Eventually.holdsFor("it stays removed", Duration.ofSeconds(5), () -> nodes().size() == 2);
+
+        retire(false);
+        awaitTable(other(workers, primary));
+
+        workers.members().forEach(Member::killHost);
+        retire(true);
+        Eventually.await("a dead group is removed", PATIENCE, () -> nodes().size() == 2);
+    }
+
+    private void retire(boolean retired) throws IOException, InterruptedException {
+        coordinators.ctl(
+                "edit-config",
+                Cluster.SCOPE,
+                "--group",
+                "1",
+                "-s",
+                "citus_retired=" + retired,
+                "--force");
+    }
+
+    private Cluster secondGroup() throws IOException {
+        Cluster second = group(2);
+        second.start();
+        second.awaitHealthy();
+        Eventually.await("all servers are registered", PATIENCE, () -> nodes().size() == 6);
+        return second;
+    }
+
+    /// Returns the new primary.
+    private static Member failOver(Cluster group) {
+        Member lost = group.awaitPrimary();
+        lost.killHost();
+        return group.awaitPrimaryAmong(group.membersExcept(lost));
+    }
+
+    private void awaitPrimaryRow(Member member) {
+        Eventually.await("the table shows the new primary", PATIENCE, () -> node(member).primary());
+    }
+
+    private void sql(String statements) throws SQLException {
+        try (Connection connection = coordinator();
+                Statement statement = connection.createStatement()) {
+            statement.execute(statements);
+        }
     }
 
     private static Member other(Cluster cluster, Member member) {
@@ -144,21 +272,15 @@ class CitusTest {
         return coordinators.awaitPrimary().connect("shop");
     }
 
-    /// Looks up the workers' primary as Citus does for a write, again and again.
+    /// Queries a group through the coordinator, again and again.
     ///
     /// @param found counts how often
-    private void route(AtomicBoolean over, AtomicInteger found) {
+    private void route(int group, AtomicBoolean over, AtomicInteger found) {
         try (Connection connection = coordinator();
                 Statement statement = connection.createStatement()) {
             while (!over.get()) {
-                try (ResultSet row =
-                        statement.executeQuery(
-                                "SELECT nodename FROM pg_dist_node"
-                                        + " WHERE groupid = 1 AND noderole = 'primary' FOR SHARE")) {
-                    assertThat(row.next()).isTrue();
-                    assertThat(row.getString(1)).isEqualTo("127.0.0.1");
-                    found.incrementAndGet();
-                }
+                statement.execute("SELECT citus.query(" + group + ")");
+                found.incrementAndGet();
             }
         } catch (SQLException e) {
             throw new AssertionError("a query was not held back but failed", e);
