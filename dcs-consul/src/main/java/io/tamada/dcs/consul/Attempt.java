@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Objects;
-import okhttp3.Interceptor;
 import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
@@ -68,17 +68,18 @@ final class Attempt<T> {
     }
 
     /// Sends the request that the invocation has made.
-    Response proceed(Interceptor.Chain chain, Request request) throws IOException {
-        begin(chain.call());
+    Response proceed(OkHttpClient http, Request request) throws IOException {
         Request amended = call.amend(request);
         RequestBody body = amended.body();
-        Response response =
-                chain.proceed(
+        okhttp3.Call exchange =
+                http.newCall(
                         body == null
                                 ? amended
                                 : amended.newBuilder()
                                         .method(amended.method(), new CountedBody(body))
                                         .build());
+        begin(exchange);
+        Response response = exchange.execute();
         try {
             check(response);
         } catch (IOException e) {
@@ -89,11 +90,8 @@ final class Attempt<T> {
     }
 
     private void check(Response response) throws IOException {
-        // A 404 from a redirect target must not be mistaken for a missing key.
-        for (Response at = response; at != null; at = at.priorResponse()) {
-            if (at.isRedirect()) {
-                throw new IOException("redirected to " + at.header("Location"));
-            }
+        if (response.isRedirect()) {
+            throw new IOException("redirected to " + response.header("Location"));
         }
         if (response.body().source().request(Json.LENGTH_MAX + 1L)) {
             throw new IOException("the response is larger than " + Json.LENGTH_MAX + " bytes");

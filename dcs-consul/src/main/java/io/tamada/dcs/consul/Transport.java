@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import okhttp3.ConnectionPool;
 import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -37,45 +38,43 @@ final class Transport implements AutoCloseable {
     /// A shorter timeout is no evidence that the connection is dead.
     private static final Duration DEAD_AFTER = Duration.ofSeconds(1);
 
-    private record Route(Attempt<?> attempt, HttpUrl server) {}
-
-    private record Client(Consul consul, ConnectionPool pool) {}
+    private record Route(Attempt<?> attempt, HttpUrl server, OkHttpClient http) {}
 
     private static final ScopedValue<Route> ROUTE = ScopedValue.newInstance();
 
     private final URI address;
-    private final Consul.Builder builder;
+    private final Consul consul;
     private volatile @Nullable String token;
-    private Client client;
+    private OkHttpClient client;
     private volatile boolean closed;
 
     Transport(ConsulSettings settings) {
         this.address = settings.address();
         this.token = settings.token();
-        this.builder =
+        this.consul =
                 Consul.builder()
                         .withPing(false)
-                        .withProxy(Proxy.NO_PROXY)
-                        .withConnectTimeoutMillis(CONNECT_MAX.toMillis())
-                        .withReadTimeoutMillis(0)
-                        .withWriteTimeoutMillis(0)
-                        .withConsulFailoverInterceptor(new Routing());
+                        .withConsulFailoverInterceptor(new Routing())
+                        .build();
+        // consul-client's own HTTP client follows redirects, and sends the token to their target.
+        OkHttpClient.Builder http =
+                new OkHttpClient.Builder()
+                        .followRedirects(false)
+                        .proxy(Proxy.NO_PROXY)
+                        .connectTimeout(CONNECT_MAX)
+                        .readTimeout(Duration.ZERO)
+                        .writeTimeout(Duration.ZERO);
         PemTls tls = settings.tls();
         if (tls != null) {
-            // The context's sockets check the host name.
-            builder.withSslContext(tls.httpsContext()).withHostnameVerifier((_, _) -> true);
             try {
-                builder.withTrustManager(tls.trustManager());
+                // The context's sockets check the host name.
+                http.sslSocketFactory(tls.httpsContext().getSocketFactory(), tls.trustManager())
+                        .hostnameVerifier((_, _) -> true);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        this.client = newClient();
-    }
-
-    private Client newClient() {
-        ConnectionPool pool = new ConnectionPool();
-        return new Client(builder.withConnectionPool(pool).build(), pool);
+        this.client = http.build();
     }
 
     void use(@Nullable String changedToken) {
@@ -98,11 +97,11 @@ final class Transport implements AutoCloseable {
             return new Answer.NoResponse<>("deadline expired before the request was sent", false);
         }
         Attempt<T> attempt = new Attempt<>(call, name);
-        Client used = client();
+        OkHttpClient used = client();
         Answer<T> answer = await(used, attempt, server, timeout);
         if (answer instanceof Answer.NoResponse(String problem, _)) {
             if (!problem.equals(TOO_LATE)) {
-                used.pool().evictAll();
+                used.connectionPool().evictAll();
             } else if (timeout.compareTo(DEAD_AFTER) >= 0) {
                 replace(used);
             }
@@ -110,7 +109,8 @@ final class Transport implements AutoCloseable {
         return answer;
     }
 
-    private <T> Answer<T> await(Client used, Attempt<T> attempt, HttpUrl server, Duration timeout)
+    private <T> Answer<T> await(
+            OkHttpClient used, Attempt<T> attempt, HttpUrl server, Duration timeout)
             throws InterruptedException {
         FutureTask<Answer<T>> task = new FutureTask<>(() -> run(used, attempt, server));
         Thread.ofVirtual().name("consul-call").start(task);
@@ -130,27 +130,27 @@ final class Transport implements AutoCloseable {
         }
     }
 
-    private <T> Answer<T> run(Client used, Attempt<T> attempt, HttpUrl server) {
+    private <T> Answer<T> run(OkHttpClient used, Attempt<T> attempt, HttpUrl server) {
         try {
-            return ScopedValue.where(ROUTE, new Route(attempt, server))
-                    .call(() -> attempt.run(used.consul()));
+            return ScopedValue.where(ROUTE, new Route(attempt, server, used))
+                    .call(() -> attempt.run(consul));
         } finally {
             if (closed || !used.equals(client())) {
-                used.pool().evictAll();
+                used.connectionPool().evictAll();
             }
         }
     }
 
-    private synchronized Client client() {
+    private synchronized OkHttpClient client() {
         return client;
     }
 
     /// Closing the idle connections is not enough: over HTTP/2 the watch keeps the dead one busy.
-    private synchronized void replace(Client used) {
+    private synchronized void replace(OkHttpClient used) {
         if (client.equals(used) && !closed) {
-            client = newClient();
+            client = used.newBuilder().connectionPool(new ConnectionPool()).build();
         }
-        used.pool().evictAll();
+        used.connectionPool().evictAll();
     }
 
     boolean isClosed() {
@@ -160,10 +160,12 @@ final class Transport implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        client.consul().destroy();
+        consul.destroy();
+        client.connectionPool().evictAll();
     }
 
-    /// The client accepts no other interceptor than this one, whose task is to choose the server.
+    /// The client accepts no other interceptor than this one, which chooses the server and sends
+    /// the request.
     private final class Routing extends ConsulFailoverInterceptor {
 
         Routing() {
@@ -184,7 +186,7 @@ final class Transport implements AutoCloseable {
                             .build();
             try {
                 Request request = withToken(chain.request().newBuilder().url(url)).build();
-                return route.attempt().proceed(chain, request);
+                return route.attempt().proceed(route.http(), request);
             } catch (IOException e) {
                 throw new ConsulException(e);
             }

@@ -30,6 +30,10 @@ final class AgentDouble implements AutoCloseable {
         return new ConsulAgent(ConsulSettings.of(Stores.section(socket.getLocalPort())));
     }
 
+    String url() {
+        return "http://127.0.0.1:" + socket.getLocalPort() + "/";
+    }
+
     String lastBody() {
         return lastBody;
     }

@@ -7,6 +7,7 @@ import io.tamada.dcs.consul.AgentDouble.Reply;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,24 @@ class ConsulAgentTest {
                     .asString()
                     .contains("redirected to /login");
         }
+    }
+
+    @Test
+    void theTokenDoesNotFollowARedirect() throws Exception {
+        List<String> asked = new CopyOnWriteArrayList<>();
+        try (AgentDouble target =
+                        new AgentDouble(path -> {
+                            asked.add(path);
+                            return new Reply("200 OK", "[]");
+                        });
+                AgentDouble server =
+                        new AgentDouble(
+                                _ -> new Reply("307 Moved\r\nLocation: " + target.url(), ""));
+                ConsulAgent agent = server.client()) {
+            agent.use("s3cret");
+            assertThat(read(agent)).asString().contains("redirected to " + target.url());
+        }
+        assertThat(asked).isEmpty();
     }
 
     @Test
