@@ -3,6 +3,7 @@ package io.tamada.dcs.raft.wire;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.IntPredicate;
 
 /// One message on a connection.
 ///
@@ -27,10 +28,15 @@ record Frame(boolean request, long id, int type, byte[] body) {
     }
 
     /// Reads the next frame of a connection: its length and its encrypted bytes.
-    static Frame read(DataInput in, FrameCipher opening) throws IOException {
+    ///
+    /// @param room asked for the size of the body before memory is allocated for it
+    static Frame read(DataInput in, FrameCipher opening, IntPredicate room) throws IOException {
         int length = in.readInt();
         if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {
             throw new IOException("invalid frame length: " + length + " bytes");
+        }
+        if (!room.test(length - HEAD - FrameCipher.TAG)) {
+            throw new IOException("no room for a frame of " + length + " bytes");
         }
         byte[] sealed = new byte[length];
         in.readFully(sealed);

@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft.wire;
 
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -45,7 +46,11 @@ final class Handshake {
         out.write(secret.derive("client proof", mine, theirs));
         out.flush();
         byte[] proof = new byte[PROOF];
-        if (data.read() != 1) {
+        int verdict = data.read();
+        if (verdict < 0) {
+            throw new EOFException();
+        }
+        if (verdict != 1) {
             throw new WrongPasswordException(
                     "authentication failed: the peer rejected this node's raft.password");
         }

@@ -35,6 +35,16 @@ final class Link implements Closeable {
 
     /// Receives incoming frames on the link's reader thread.
     interface Receiver {
+        /// Called before a frame is read.
+        ///
+        /// @return false to close the link
+        default boolean arriving(int bodyBytes) {
+            return true;
+        }
+
+        /// Called on the writer thread when an offered frame has left the queue.
+        default void written(Frame frame) {}
+
         void received(Frame frame) throws IOException;
 
         /// Called once, when the link is closed for whatever reason.
@@ -54,7 +64,7 @@ final class Link implements Closeable {
     void start(Receiver receiver) {
         // Use two small platform threads that block in the kernel. Waking a virtual thread involves
         // three more threads.
-        Thread writing = thread("raft-link-writer", this::write);
+        Thread writing = thread("raft-link-writer", () -> write(receiver));
         writer = writing;
         writing.start();
         thread("raft-link-reader", () -> read(receiver)).start();
@@ -78,7 +88,7 @@ final class Link implements Closeable {
         return true;
     }
 
-    private void write() {
+    private void write(Receiver receiver) {
         try (DataOutputStream out =
                 new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 4096))) {
             while (!closed.get()) {
@@ -86,6 +96,7 @@ final class Link implements Closeable {
                 byte[] sealed = sealing.next(frame.bytes());
                 out.writeInt(sealed.length);
                 out.write(sealed);
+                receiver.written(frame);
                 if (outgoing.isEmpty()) {
                     out.flush();
                 }
@@ -101,7 +112,7 @@ final class Link implements Closeable {
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(socket.getInputStream(), 4096))) {
             while (!closed.get()) {
-                Frame frame = Frame.read(in, opening);
+                Frame frame = Frame.read(in, opening, receiver::arriving);
                 heardNanos = System.nanoTime();
                 receiver.received(frame);
             }

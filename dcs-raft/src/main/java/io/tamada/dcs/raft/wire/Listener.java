@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -24,7 +25,12 @@ public final class Listener implements AutoCloseable {
     private static final int UNAUTHENTICATED_MAX = 32;
 
     private static final Duration LET_GO = Duration.ofSeconds(2);
-    private static final int LINKS_MAX = 512;
+
+    /// A new link replaces the one that has been idle for longest.
+    static final int LINKS_MAX = 512;
+
+    /// Enough for the largest response, and a quarter of the voter's heap.
+    static final int BACKLOG_BYTES = 12 << 20;
 
     private final Network network;
     private final ServerSocket server;
@@ -32,19 +38,42 @@ public final class Listener implements AutoCloseable {
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final BlockingQueue<Socket> unauthenticated =
             new ArrayBlockingQueue<>(UNAUTHENTICATED_MAX);
+    private final Backlog backlog = new Backlog(BACKLOG_BYTES);
     private final Rejections rejections = new Rejections();
     private volatile @Nullable Thread accepting;
     private volatile boolean closed;
 
-    /// A received request.
-    ///
-    /// @param link the connection on which it arrived
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record IncomingRequest(byte[] body, Link link, long id) {
+    /// A received request. It counts against the listener's memory limit until it is answered.
+    public final class IncomingRequest {
+        private final Frame frame;
+        private final Link link;
 
-        public void answer(int type, byte[] reply) {
-            link.offer(new Frame(false, id, type, reply));
+        private IncomingRequest(Frame frame, Link link) {
+            this.frame = frame;
+            this.link = link;
         }
+
+        public byte[] body() {
+            return frame.body();
+        }
+
+        /// The connection on which it arrived.
+        Link link() {
+            return link;
+        }
+
+        /// Call this only once.
+        public void answer(int type, byte[] reply) {
+            backlog.remove(link, requestCost(frame.body().length));
+            if (backlog.add(link, reply.length)) {
+                link.offer(new Frame(false, frame.id(), type, reply));
+            }
+        }
+    }
+
+    /// A request is decrypted, copied and parsed, and may get a thread.
+    private static long requestCost(int bodyBytes) {
+        return 3L * bodyBytes + 4096;
     }
 
     /// Handles requests of one type. Called in order on the connection's reader thread; must not
@@ -104,12 +133,8 @@ public final class Listener implements AutoCloseable {
         while (!closed) {
             try {
                 Socket socket = server.accept();
-                if (links.size() < LINKS_MAX) {
-                    makeRoomFor(socket);
-                    Thread.ofVirtual().name("raft-handshake").start(() -> authenticate(socket));
-                } else {
-                    socket.close();
-                }
+                makeRoomFor(socket);
+                Thread.ofVirtual().name("raft-handshake").start(() -> authenticate(socket));
             } catch (IOException e) {
                 if (!closed) {
                     LOG.log(
@@ -153,7 +178,7 @@ public final class Listener implements AutoCloseable {
             Link link = network.accept(socket);
             unauthenticated.remove(socket);
             limit.interrupt();
-            links.add(link);
+            admit(link);
             link.start(new Incoming(link));
             if (closed) {
                 link.close();
@@ -164,6 +189,18 @@ public final class Listener implements AutoCloseable {
             limit.interrupt();
             unauthenticated.remove(socket);
         }
+    }
+
+    private synchronized void admit(Link link) {
+        if (links.size() >= LINKS_MAX) {
+            links.stream()
+                    .max(Comparator.comparingLong(Link::idleNanos))
+                    .ifPresent(idle -> {
+                        links.remove(idle);
+                        idle.close();
+                    });
+        }
+        links.add(link);
     }
 
     /// Limits the duration of the whole handshake, however slowly the peer sends.
@@ -192,17 +229,28 @@ public final class Listener implements AutoCloseable {
         }
 
         @Override
+        public boolean arriving(int bodyBytes) {
+            return backlog.add(link, requestCost(bodyBytes));
+        }
+
+        @Override
+        public void written(Frame frame) {
+            backlog.remove(link, frame.body().length);
+        }
+
+        @Override
         public void received(Frame frame) throws IOException {
             RequestHandler handler = handlers.get(frame.type());
             if (!frame.request() || handler == null) {
                 throw new IOException("unexpected frame of type " + frame.type());
             }
-            handler.asked(new IncomingRequest(frame.body(), link, frame.id()));
+            handler.asked(new IncomingRequest(frame, link));
         }
 
         @Override
         public void closed() {
             links.remove(link);
+            backlog.forget(link);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft.wire;
 
 import io.tamada.dcs.tls.TlsFailures;
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +16,9 @@ final class Rejections {
 
     /// Why a connection failed.
     static String reason(Exception failure) {
+        if (failure instanceof EOFException) {
+            return "the peer closed the connection during the handshake";
+        }
         return rejection(failure)
                 .or(() -> Optional.ofNullable(failure.getMessage()))
                 .orElse(failure.getClass().getSimpleName());

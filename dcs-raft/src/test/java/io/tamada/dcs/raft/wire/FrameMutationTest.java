@@ -29,7 +29,7 @@ class FrameMutationTest {
                 input -> {
                     DataInputStream in = new DataInputStream(new ByteArrayInputStream(input));
                     try {
-                        assertThat(Frame.read(in, FrameCipher.opening(KEY)).bytes())
+                        assertThat(Frame.read(in, FrameCipher.opening(KEY), _ -> true).bytes())
                                 .isEqualTo(plain);
                     } catch (EOFException _) {
                         // This is how every connection ends.

@@ -7,6 +7,8 @@ import io.tamada.testkit.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -92,6 +94,26 @@ class SecurityTest {
         assertThat(ask(network("guess"), "hello")).startsWith("failed").contains("password");
         assertThat(ask(network(""), "hello")).startsWith("failed");
         assertThat(heard).isEmpty();
+    }
+
+    @Test
+    void aClosedConnectionIsNotARejectedPassword() throws Exception {
+        try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            at = new Address("127.0.0.1", closing.getLocalPort());
+            Thread.ofVirtual()
+                    .start(() -> {
+                        try (Socket socket = closing.accept()) {
+                            // Returns the greeting as its own, and stops after the proof.
+                            socket.getOutputStream().write(socket.getInputStream().readNBytes(36));
+                            byte[] _ = socket.getInputStream().readNBytes(32);
+                        } catch (IOException _) {
+                            // The assertion shows it.
+                        }
+                    });
+            assertThat(ask(network("secret"), "hello"))
+                    .contains("closed the connection")
+                    .doesNotContain("password");
+        }
     }
 
     @Test
