@@ -1,5 +1,7 @@
 package io.tamada.node;
 
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.dcs.UrlHost;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
@@ -19,29 +21,31 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
+import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
+import java.util.Collections;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A DCS wrapper that stops the agent at startup if another agent runs under this member's name.
 ///
-/// The check runs once, on the first successful read, before the HA loop sees the result.
-/// PostgreSQL can therefore be monitored while the DCS is unreachable, but nothing is written under
-/// a name that is in use. After a failed check, all reads and writes fail.
+/// The check runs on the first successful read, before the HA loop sees the result. PostgreSQL can
+/// therefore be monitored while the DCS is unreachable, but nothing is written under a name that is
+/// in use. After a failed check, all reads and writes fail.
 ///
 /// This is Patroni's check: it calls the REST API in the existing member key, so it also detects a
 /// Patroni member. The `DuplicateName` rule of the HA policy complements it. That rule runs in
 /// every HA cycle, makes no request, and compares the host and data directory that Tamada members
-/// publish in their key. It waits for the key to expire before it exits.
+/// publish in their key. While that rule waits for another agent's key to expire, this class stops
+/// the agent as soon as the key is rewritten.
 final class DuplicateNameGuard implements DistributedConfigStore {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -49,11 +53,15 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     private final DistributedConfigStore store;
     private final PeerClient peers;
+    private final MemberRelay relay;
     private final MemberName name;
     private final RestSettings own;
+    private final Set<String> location;
     private final Runnable onDuplicate;
     private volatile NameState state = NameState.UNKNOWN;
-    private volatile boolean hasRead;
+
+    /// The key that another agent had written when this one started; null if there was none.
+    private @Nullable MemberStatus foreignKey;
 
     private enum NameState {
         UNKNOWN,
@@ -65,17 +73,22 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     ///
     /// @param own the REST settings of this agent, so that it does not mistake itself for a
     ///   duplicate
+    /// @param location identifies the data directory of this agent
     /// @param onDuplicate called once when the name is in use; must not block
     DuplicateNameGuard(
             DistributedConfigStore store,
             PeerClient peers,
+            MemberRelay relay,
             MemberName name,
             RestSettings own,
+            Set<String> location,
             Runnable onDuplicate) {
         this.store = store;
         this.peers = peers;
+        this.relay = relay;
         this.name = name;
         this.own = own;
+        this.location = Set.copyOf(location);
         this.onDuplicate = onDuplicate;
     }
 
@@ -86,56 +99,72 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
-        ReadResult result = store.read(by);
-        boolean firstRead = !hasRead;
-        hasRead = true;
-        return switch (state) {
-            case UNIQUE -> result;
-            case DUPLICATE -> new ReadResult.Unknown(TAKEN);
-            case UNKNOWN ->
-                    result instanceof ReadResult.Seen(ClusterView view)
-                            ? checked(view, result, firstRead, by)
-                            : result;
-        };
+        return checked(store.read(by), by);
     }
 
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
-        return state == NameState.UNIQUE ? store.readRecent(by) : read(by);
+        return state == NameState.UNIQUE ? checked(store.readRecent(by), by) : read(by);
     }
 
-    private synchronized ReadResult checked(
-            ClusterView view, ReadResult result, boolean firstRead, Deadline by)
-            throws InterruptedException {
-        if (state == NameState.UNKNOWN) {
-            MemberStatus entry = view.member(name);
-            String apiUrl = entry == null ? null : entry.apiUrl();
-            boolean taken =
-                    apiUrl != null
-                            && !apiUrl.equals(own.apiUrl())
-                            && peers.isAlive(
-                                    new Peer(name, apiUrl), Deadline.after(by.source(), TIMEOUT))
-                            && !reachesThisAgent(apiUrl);
-            // A duplicate that publishes its location is left to the DuplicateName rule.
-            taken =
-                    taken
-                            || (apiUrl != null
-                                    && firstRead
-                                    && Objects.requireNonNull(entry).location().isEmpty()
-                                    && answersAsRunning(new Peer(name, apiUrl), by));
-            state = taken ? NameState.DUPLICATE : NameState.UNIQUE;
-            if (taken) {
-                onDuplicate.run();
-            }
+    private ReadResult checked(ReadResult result, Deadline by) throws InterruptedException {
+        if (result instanceof ReadResult.Seen(ClusterView view)) {
+            check(view.member(name), by);
         }
-        return state == NameState.UNIQUE ? result : new ReadResult.Unknown(TAKEN);
+        return state == NameState.DUPLICATE ? new ReadResult.Unknown(TAKEN) : result;
     }
 
-    /// Detects a duplicate with the same address. Before its first read this agent has not probed
-    /// PostgreSQL, so a response with a WAL position comes from another agent.
-    private boolean answersAsRunning(Peer peer, Deadline by) throws InterruptedException {
-        return peers.ask(List.of(peer), Deadline.after(by.source(), TIMEOUT)).get(name)
-                instanceof PeerAnswer.Answered;
+    private synchronized void check(@Nullable MemberStatus key, Deadline by)
+            throws InterruptedException {
+        if (state == NameState.DUPLICATE) {
+            return;
+        }
+        boolean first = state == NameState.UNKNOWN;
+        boolean taken = key != null && (first ? answers(key, by) : wasRewritten(key));
+        if (key == null || !isForeign(key)) {
+            foreignKey = null;
+        } else if (first && store.capabilities().expiry() == DcsCapabilities.Expiry.STORE) {
+            foreignKey = key;
+        }
+        state = taken ? NameState.DUPLICATE : NameState.UNIQUE;
+        if (taken) {
+            onDuplicate.run();
+        }
+    }
+
+    private boolean isForeign(MemberStatus key) {
+        return !location.isEmpty()
+                && !key.location().isEmpty()
+                && Collections.disjoint(key.location(), location);
+    }
+
+    private boolean wasRewritten(MemberStatus key) {
+        return foreignKey != null && isForeign(key) && !key.equals(foreignKey);
+    }
+
+    /// Whether another agent answers at the address in the key.
+    private boolean answers(MemberStatus key, Deadline by) throws InterruptedException {
+        String apiUrl = key.apiUrl();
+        if (apiUrl == null) {
+            return false;
+        }
+        Peer peer = new Peer(name, apiUrl);
+        Deadline timeout = Deadline.after(by.source(), TIMEOUT);
+        return apiUrl.equals(own.apiUrl())
+                ? (key.location().isEmpty() || isForeign(key)) && hasSeenStore(peer, timeout)
+                : peers.isAlive(peer, timeout) && !reachesThisAgent(apiUrl);
+    }
+
+    /// Tells this agent from another at the same address: this one has not read the DCS yet.
+    private boolean hasSeenStore(Peer peer, Deadline by) throws InterruptedException {
+        try {
+            return relay.forward(peer, "GET", "/patroni", null, by)
+                            instanceof MemberRelay.Reply.Answered(_, _, String status)
+                    && Json.parseObject(status).get("dcs_last_seen") instanceof Number seen
+                    && seen.longValue() > 0;
+        } catch (JsonException _) {
+            return false;
+        }
     }
 
     /// Whether the address that this member published before its last start still reaches this

@@ -112,8 +112,10 @@ final class NodeWiring {
                         new DuplicateNameGuard(
                                 store(local, settings, local.name(), local.citusGroup()),
                                 peers,
+                                peers,
                                 local.name(),
                                 restSettings,
+                                postgres.location(),
                                 () -> duplicate.complete(true)));
         Citus citus = citus(live, settings, postgres, postgresSettings, peers);
         Fencing fencing = Fencing.start(local, postgresSettings, time);

@@ -7,25 +7,23 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.PeerAnswer;
-import io.tamada.ha.model.Tags;
-import io.tamada.ha.model.Timeline;
-import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
+import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
 import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.ManualTime;
 import io.tamada.testkit.NoPeers;
 import io.tamada.testkit.StoreNetwork;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,6 +38,16 @@ class DuplicateNameGuardTest {
     private final InMemoryStore memory = new InMemoryStore(time);
     private final AtomicInteger twins = new AtomicInteger();
 
+    /// The response to `GET /patroni`; at first, that of this agent.
+    private MemberRelay.Reply status = statusSeenAt(0);
+
+    private static MemberRelay.Reply statusSeenAt(long second) {
+        return new MemberRelay.Reply.Answered(
+                200,
+                "application/json",
+                "{\"state\": \"stopped\", \"dcs_last_seen\": " + second + "}");
+    }
+
     private DistributedConfigStore connect() {
         return memory.dcs(NAME, Duration.ofSeconds(30), time.jumping(), StoreNetwork.PERFECT);
     }
@@ -50,7 +58,13 @@ class DuplicateNameGuardTest {
 
     private DuplicateNameGuard guard(@Nullable String answeringAt, RestSettings own) {
         return new DuplicateNameGuard(
-                connect(), new OneAnswers(answeringAt), NAME, own, twins::incrementAndGet);
+                connect(),
+                new OneAnswers(answeringAt),
+                (_, _, _, _, _) -> status,
+                NAME,
+                own,
+                Set.of("here"),
+                twins::incrementAndGet);
     }
 
     private Deadline soon() {
@@ -58,7 +72,20 @@ class DuplicateNameGuardTest {
     }
 
     private void registered(String apiUrl) throws InterruptedException {
-        DcsEntry entry = new DcsEntry.Member(MemberStatus.builder(NAME).apiUrl(apiUrl).build());
+        write(MemberStatus.builder(NAME).apiUrl(apiUrl).build());
+    }
+
+    private void registeredFrom(String location, long position) throws InterruptedException {
+        write(
+                MemberStatus.builder(NAME)
+                        .apiUrl(OWN)
+                        .position(Lsn.of(position))
+                        .extra(ConfigDocument.of(Map.of(MemberStatus.LOCATION, location)))
+                        .build());
+    }
+
+    private void write(MemberStatus key) throws InterruptedException {
+        DcsEntry entry = new DcsEntry.Member(key);
         assertThat(connect().write(entry, Precondition.whatever(), soon()))
                 .isInstanceOf(WriteResult.Applied.class);
     }
@@ -103,30 +130,43 @@ class DuplicateNameGuardTest {
     @Test
     void aPatroniThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
         registered(OWN);
-        PeerClient running =
-                new NoPeers() {
-                    @Override
-                    public Map<MemberName, PeerAnswer> ask(Collection<Peer> peers, Deadline by) {
-                        return Map.of(
-                                NAME,
-                                new PeerAnswer.Answered(
-                                        false,
-                                        Lsn.of(1),
-                                        Timeline.FIRST,
-                                        Tags.NONE,
-                                        false,
-                                        null,
-                                        false));
-                    }
-                };
-        RestSettings own = RestSettings.on(new HostPort("10.0.0.1", 8008));
+        status = statusSeenAt(1);
 
-        ReadResult read =
-                new DuplicateNameGuard(connect(), running, NAME, own, twins::incrementAndGet)
-                        .read(soon());
-
-        assertThat(read).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(guard(null).read(soon())).isInstanceOf(ReadResult.Unknown.class);
         assertThat(twins).hasValue(1);
+    }
+
+    @Test
+    void aTamadaThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
+        registeredFrom("elsewhere", 1);
+        status = statusSeenAt(1);
+
+        assertThat(guard(null).read(soon())).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(twins).hasValue(1);
+    }
+
+    @Test
+    void aForeignKeyIsATwinOnlyOnceItIsRewritten() throws InterruptedException {
+        registeredFrom("elsewhere", 1);
+        DuplicateNameGuard guard = guard(null);
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
+
+        registeredFrom("elsewhere", 2);
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Unknown.class);
+        assertThat(twins).hasValue(1);
+    }
+
+    @Test
+    void aRunningMemberIsNotStoppedByAKeyThatACopyWrites() throws InterruptedException {
+        registeredFrom("rebooted", 1);
+        DuplicateNameGuard guard = guard(null);
+        for (String location : List.of("here", "elsewhere", "third")) {
+            assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
+            registeredFrom(location, 2);
+        }
+        assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
+        assertThat(twins).hasValue(0);
     }
 
     /// Its address was written otherwise before the last start, and the store still has it so.

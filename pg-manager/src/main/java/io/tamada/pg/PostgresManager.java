@@ -263,6 +263,11 @@ public final class PostgresManager implements PostgresControl {
         return all;
     }
 
+    /// Returns [DataFacts#location] as it is now. Unlike [#dataFacts], it needs no earlier probe.
+    public Set<String> location() {
+        return location(instance);
+    }
+
     private static DataFacts.Interrupted interrupted(PostgresInstance now) {
         return switch (now.intents.kind()) {
             case NONE, CLONE, BOOTSTRAP -> DataFacts.Interrupted.NOTHING;

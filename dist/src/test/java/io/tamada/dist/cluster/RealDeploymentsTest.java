@@ -196,6 +196,8 @@ class RealDeploymentsTest {
                 "the copy gives up",
                 Duration.ofMinutes(2),
                 () -> copy.log().contains("there is already a node named"));
+        copy.awaitAgentExit();
+        assertThat(copy.log()).doesNotContain("wait_for_own_key");
         assertThat(copy.postmaster()).isEmpty();
         insertRows(leader);
     }
