@@ -4,6 +4,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;
+import io.tamada.rest.endpoint.Admission;
 import io.tamada.rest.endpoint.HealthCheck;
 import io.tamada.rest.endpoint.Routes;
 import io.tamada.rest.http.CipherSuites;
@@ -33,6 +34,7 @@ public final class RestServer implements AutoCloseable {
 
     private final HaNode node;
     private final Routes routes;
+    private final Admission admission;
     private final ExecutorService lookUps;
     private final HostNames names;
     private final AuthRateLimiter rateLimiter;
@@ -50,6 +52,7 @@ public final class RestServer implements AutoCloseable {
         this.names = new HostNames(node.time(), lookUps);
         this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, settings, program);
+        this.admission = new Admission(settings.limits().bodyBytesMax());
         this.authorization = authorization(settings);
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
         this.transport = listen(settings, tls, authorization);
@@ -180,11 +183,11 @@ public final class RestServer implements AutoCloseable {
     private Response guarded(Routes.Route route, Request request, Authorization by)
             throws InterruptedException {
         Response refusal = by.refusal(route.guard(), request, node.status().view());
-        return refusal != null ? refusal : route.endpoint().answer(request);
+        return refusal != null ? refusal : admission.answer(route, request);
     }
 
     private static Response probed(Request request, Response response) {
-        return Routes.isProbe(request.method()) ? response.withoutBody() : response;
+        return Request.isProbe(request.method()) ? response.withoutBody() : response;
     }
 
     /// Stops listening. Requests in progress get up to a second to finish.

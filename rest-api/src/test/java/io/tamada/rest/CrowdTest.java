@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.rest.endpoint.Admission;
 import io.tamada.rest.http.TransferGuard;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
@@ -88,12 +89,15 @@ class CrowdTest {
     @Test
     void whoWaitsForAnAnswerTakesNobodysPlace() throws IOException {
         node.engine = _ -> new CompletableFuture<>();
-        int waiting = 2 * TransferGuard.AT_ONCE_MAX;
-        for (int i = 0; i < waiting; i++) {
+        for (int i = 0; i < Admission.COMMANDS_MAX; i++) {
             join("POST /restart HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
             int began = i + 1;
             Eventually.await("it waits", () -> node.requests.size() == began);
         }
+        assertThat(RawHttp.send(server.address(), "POST", "/restart", "").status()).isEqualTo(503);
+        assertThat(node.requests).hasSize(Admission.COMMANDS_MAX);
+        assertThat(RawHttp.send(server.address(), "POST", "/citus", "{\"a\":1}").status())
+                .isEqualTo(200);
         askOften();
     }
 

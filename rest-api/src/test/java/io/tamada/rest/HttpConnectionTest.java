@@ -2,9 +2,11 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +69,60 @@ class HttpConnectionTest {
     })
     void aPathThatNamesAHealthCheckRunsIt(String path, int status) throws IOException {
         assertThat(RawHttp.get(server.address(), path).status()).isEqualTo(status);
+    }
+
+    @Test
+    void anOverlongUriAndARepeatedHostAreRefused() throws IOException {
+        assertThat(talk("GET /" + "x".repeat(20_000) + " HTTP/1.0\r\n\r\n"))
+                .startsWith("HTTP/1.1 414 URI Too Long");
+        assertThat(talk("GET /?" + "a&".repeat(100) + " HTTP/1.0\r\n\r\n"))
+                .startsWith("HTTP/1.1 414");
+        assertThat(talk("GET / HTTP/1.0\r\nx: " + "x".repeat(20_000) + "\r\n\r\n"))
+                .startsWith("HTTP/1.1 400");
+        assertThat(talk("GET / HTTP/1.0\r\nHost: a\r\nhost: a\r\n\r\n")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void largeBodiesShareOneLimit() throws IOException {
+        String large =
+                "PUT /config HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1000000\r\n\r\n";
+        String medium = " ".repeat(100_000) + "{\"a\":1}";
+        try (Socket stalled = RawHttp.connect(server.address())) {
+            send(stalled, large);
+            assertThat(read(stalled, 12)).isEqualTo("HTTP/1.1 100");
+
+            assertThat(talk(large)).startsWith("HTTP/1.1 503").contains("Retry-After: 1");
+            assertThat(talk("PUT /config HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nfffff\r\n"))
+                    .startsWith("HTTP/1.1 503");
+            assertThat(RawHttp.send(server.address(), "PUT", "/config", "{\"a\":1}").status())
+                    .isEqualTo(200);
+        }
+        Eventually.await(
+                "the memory is free again",
+                () -> RawHttp.send(server.address(), "PUT", "/config", medium).status() == 200);
+    }
+
+    @Test
+    void theConfigurationCannotGrowWithoutLimit() throws IOException {
+        for (String value :
+                List.of("\"" + ",".repeat(200_000) + "\"", "[" + "0,".repeat(6_000) + "0]")) {
+            assertThat(
+                            RawHttp.send(
+                                            server.address(),
+                                            "PUT",
+                                            "/config",
+                                            "{\"a\":" + value + "}")
+                                    .status())
+                    .isEqualTo(200);
+            assertThat(
+                            RawHttp.send(
+                                            server.address(),
+                                            "PATCH",
+                                            "/config",
+                                            "{\"b\":" + value + "}")
+                                    .status())
+                    .isEqualTo(413);
+        }
     }
 
     @Test

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Builds JDK key managers, trust managers and contexts from the current content of PEM files.
 public final class TlsManagers {
 
+    private static final int SERVER_SESSIONS_MAX = 256;
+
     private static final char[] NO_PASSWORD = {};
 
     private TlsManagers() {}
@@ -104,6 +106,8 @@ public final class TlsManagers {
             throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
+            // By default, clients can make a server keep 20,480 sessions.
+            context.getServerSessionContext().setSessionCacheSize(SERVER_SESSIONS_MAX);
             context.init(
                     keys == null ? null : new KeyManager[] {keys},
                     trust == null ? null : new TrustManager[] {trust},

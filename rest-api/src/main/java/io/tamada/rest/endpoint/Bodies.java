@@ -10,7 +10,41 @@ import org.jspecify.annotations.Nullable;
 /// Parses request bodies: JSON objects of limited size.
 final class Bodies {
 
+    /// The maximum number of JSON values in a body. A value of two bytes can take a hundred when
+    /// parsed, so the size alone is no limit.
+    static final int VALUES_MAX = 10_000;
+
+    /// Small enough for the number of requests to be the limit. Members send nothing larger.
+    private static final int NEGLIGIBLE_BYTES = 1024;
+
     private Bodies() {}
+
+    /// Estimates the heap needed to parse and handle a body of this many bytes: many small values
+    /// cost the most per byte, and [#VALUES_MAX] bounds them.
+    static long cost(long bytes) {
+        return bytes <= NEGLIGIBLE_BYTES ? 0 : Math.min(64 * bytes, 6 << 20);
+    }
+
+    static long cost(Request.Read body) {
+        return body instanceof Request.Read.Complete(String text) ? cost(text.length()) : 0;
+    }
+
+    /// Counts the values in a JSON text without parsing it. An empty list or object counts twice.
+    static int values(String json) {
+        int values = 1;
+        boolean inString = false;
+        boolean escaped = false;
+        for (int i = 0; i < json.length(); i++) {
+            char c = json.charAt(i);
+            if (c == '"' && !escaped) {
+                inString = !inString;
+            } else if (!inString && (c == ',' || c == '[' || c == '{')) {
+                values++;
+            }
+            escaped = c == '\\' && !escaped;
+        }
+        return values;
+    }
 
     sealed interface Body {
         record Given(Map<String, @Nullable Object> object) implements Body {}
@@ -34,10 +68,13 @@ final class Bodies {
                     optional ? new Body.Given(Map.of()) : bad(411, "Content-Length is missing");
             case Request.Read.TooLong() ->
                     bad(413, "The request body exceeds " + bytesMax + " bytes");
+            case Request.Read.NoRoom() -> new Body.Bad(Response.busy());
             case Request.Read.Broken(String problem) ->
                     bad(400, "Cannot read the request body: " + problem);
             case Request.Read.Complete(String text) when text.isBlank() && optional ->
                     new Body.Given(Map.of());
+            case Request.Read.Complete(String text) when values(text) > VALUES_MAX ->
+                    bad(413, "The request body has more than " + VALUES_MAX + " JSON values");
             case Request.Read.Complete(String text) -> parsed(text, optional);
         };
     }

@@ -29,6 +29,10 @@ public final class ConfigEndpoint {
 
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
+    /// Every member parses the configuration on each read of the DCS, and keeps it with its recent
+    /// decisions.
+    private static final int LENGTH_MAX = 256 * 1024;
+
     private final HaNode node;
     private final StoreCommands store;
     private final int bytesMax;
@@ -104,6 +108,12 @@ public final class ConfigEndpoint {
     /// Returns null if the change must be written.
     private static @Nullable Response precheck(
             Request request, ConfigDocument before, ConfigDocument after) {
+        if (growsTooLarge(Json.compact(before.root()), Json.compact(after.root()))) {
+            return Response.text(
+                    413,
+                    "The configuration would exceed %d bytes or %d values; nothing was changed"
+                            .formatted(LENGTH_MAX, Bodies.VALUES_MAX));
+        }
         List<String> mistakes =
                 added(ClusterSettings.mistakes(before), ClusterSettings.mistakes(after));
         if (!mistakes.isEmpty()) {
@@ -120,6 +130,12 @@ public final class ConfigEndpoint {
                 "notes",
                 added(ClusterSettings.of(before).problems(), ClusterSettings.of(after).problems()));
         return Response.json(200, result);
+    }
+
+    /// A configuration that is already too large may still be changed, unless it grows.
+    private static boolean growsTooLarge(String before, String after) {
+        return after.length() > Math.max(LENGTH_MAX, before.length())
+                || Bodies.values(after) > Math.max(Bodies.VALUES_MAX, Bodies.values(before));
     }
 
     private static List<String> added(List<String> before, List<String> after) {

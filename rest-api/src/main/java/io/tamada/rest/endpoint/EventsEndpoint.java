@@ -18,7 +18,7 @@ final class EventsEndpoint {
     }
 
     Response open(Request request) {
-        if (Routes.isProbe(request.method())) {
+        if (Request.isProbe(request.method())) {
             return Response.status(200);
         }
         return free.tryAcquire()

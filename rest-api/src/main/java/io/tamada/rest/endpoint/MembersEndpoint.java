@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards `/members/NAME/ACTION` to `/ACTION` on the named member.
@@ -40,7 +41,7 @@ final class MembersEndpoint {
     }
 
     Response answer(Request request) throws InterruptedException {
-        String method = Routes.isProbe(request.method()) ? "GET" : request.method();
+        String method = Request.isProbe(request.method()) ? "GET" : request.method();
         List<String> parts = List.of(request.path().substring(1).split("/", -1));
         Endpoint here = parts.size() == 3 ? actions.get(method + " " + parts.get(2)) : null;
         if (here == null) {
@@ -85,6 +86,9 @@ final class MembersEndpoint {
                 case Request.Read.TooLong() -> {
                     return Response.text(413, "The request body exceeds " + bytesMax + " bytes");
                 }
+                case Request.Read.NoRoom() -> {
+                    return Response.busy();
+                }
                 case Request.Read.Broken(String problem) -> {
                     return Response.text(400, "Cannot read the request body: " + problem);
                 }
@@ -102,9 +106,13 @@ final class MembersEndpoint {
     /// Returns the query without `async`, which this member has already handled.
     private static String query(Request request) {
         String query =
-                request.query().entrySet().stream()
-                        .filter(e -> !e.getKey().equals(Operations.ASYNC))
-                        .map(e -> encoded(e.getKey()) + "=" + encoded(e.getValue()))
+                Stream.concat(request.query().keySet().stream(), request.flags().stream())
+                        .filter(name -> !name.equals(Operations.ASYNC))
+                        .distinct()
+                        .map(name ->
+                                encoded(name)
+                                        + "="
+                                        + encoded(request.query().getOrDefault(name, "")))
                         .sorted()
                         .collect(Collectors.joining("&"));
         return query.isEmpty() ? "" : "?" + query;

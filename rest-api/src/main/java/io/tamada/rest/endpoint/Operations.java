@@ -2,10 +2,12 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.rest.http.MemoryPool;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,8 +24,15 @@ public final class Operations implements AutoCloseable {
 
     private static final int KEPT_MAX = 100;
 
+    /// The total length of the results that are kept, apart from the newest.
+    private static final int RESULTS_LENGTH_MAX = 1 << 20;
+
+    private static final int BODIES_BYTES = 6 << 20;
+
     /// @param answer null while the operation is running
-    private record Tracked(String command, Instant at, @Nullable Response answer) {}
+    private record Tracked(String command, Instant at, @Nullable Result answer) {}
+
+    private record Result(int status, String text) {}
 
     private final TimeSource time;
     private final int bytesMax;
@@ -31,6 +40,7 @@ public final class Operations implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("rest-operation-", 0).factory());
     private final Map<Long, Tracked> entries = new LinkedHashMap<>();
+    private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
     private long last;
 
     Operations(TimeSource time, int bytesMax) {
@@ -41,15 +51,24 @@ public final class Operations implements AutoCloseable {
     /// Reads the request body, then starts the operation.
     Response begin(Endpoint endpoint, Request request) {
         Request.Read body = request.body().read(bytesMax);
+        MemoryPool.Share share = bodies.share();
+        if (!share.growTo(Bodies.cost(body))) {
+            return Response.busy();
+        }
         String command = request.method() + " " + request.path();
         Long number = add(new Tracked(command, time.wall(), null));
         if (number == null) {
+            share.close();
             return Response.text(
                     503,
                     KEPT_MAX
                             + " operations are already running, which is the limit; try again later");
         }
-        threads.execute(() -> finish(number, answer(endpoint, request.with(body))));
+        threads.execute(() -> {
+            try (share) {
+                finish(number, answer(endpoint, request.with(body)));
+            }
+        });
         return Response.json(202, Map.of("operation", number)).with("Location", PATH + number);
     }
 
@@ -82,7 +101,17 @@ public final class Operations implements AutoCloseable {
     }
 
     private synchronized void finish(Long number, Response answer) {
-        entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), answer));
+        long length = 0;
+        for (Long newestFirst : List.copyOf(entries.keySet()).reversed()) {
+            if (entries.get(newestFirst) instanceof Tracked(_, _, Result(_, String text))) {
+                length += text.length();
+                if (length > RESULTS_LENGTH_MAX) {
+                    entries.remove(newestFirst);
+                }
+            }
+        }
+        Result result = new Result(answer.status(), answer.bodyText());
+        entries.computeIfPresent(number, (_, b) -> new Tracked(b.command(), b.at(), result));
     }
 
     /// Returns the current state of an operation.
@@ -92,12 +121,12 @@ public final class Operations implements AutoCloseable {
         if (operation == null) {
             return Response.text(404, "Unknown or expired operation ID");
         }
-        Response answer = operation.answer();
+        Result answer = operation.answer();
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("command", operation.command());
         result.put("began", Timestamps.iso(operation.at()));
         result.put("status", answer == null ? null : answer.status());
-        result.put("answer", answer == null ? null : answer.bodyText());
+        result.put("answer", answer == null ? null : answer.text());
         return Response.json(200, result);
     }
 

@@ -39,6 +39,7 @@ public final class Routes implements AutoCloseable {
             "The DCS is unreachable. The body says whether the change may have been applied.";
 
     private final ReadEndpoints reads;
+    private final Endpoint journal;
     private final Trend trend;
     private final Operations operations;
     private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
@@ -47,6 +48,7 @@ public final class Routes implements AutoCloseable {
     public Routes(HaNode node, RestSettings settings, HostProgram program) {
         int bytesMax = settings.limits().bodyBytesMax();
         reads = new ReadEndpoints(node, program);
+        journal = new Turns(1, reads::journal);
         trend = new Trend(node);
         operations = new Operations(node.time(), bytesMax);
         StoreCommands store = new StoreCommands(node);
@@ -140,7 +142,7 @@ public final class Routes implements AutoCloseable {
                         .query("limit", "Maximum number of entries, up to 1000. Default: 100.")
                         .answers(200, "A list, oldest first.")
                         .answers(400, "A parameter is invalid or out of range."),
-                reads::journal);
+                journal);
         read(
                 "/live",
                 Operation.of(
@@ -368,7 +370,7 @@ public final class Routes implements AutoCloseable {
     /// Adds the routes that forward requests to other members.
     private void otherMembers(
             HaNode node, OperatorEndpoint operator, HostProgram program, int bytesMax) {
-        Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", reads::journal);
+        Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
         Map<String, Endpoint> ordering =
                 Map.of(
                         "restart", operator::restart,
@@ -386,7 +388,7 @@ public final class Routes implements AutoCloseable {
                             .answers(200, "The member's response.")
                             .answers(404, "The member does not exist.")
                             .answers(504, "The member did not respond."),
-                    members);
+                    action.equals("journal") ? new Turns(3, members) : members);
         }
         for (String action : new TreeSet<>(ordering.keySet())) {
             change("POST", "/members/{name}/" + action, order(action), members);
@@ -450,7 +452,7 @@ public final class Routes implements AutoCloseable {
     }
 
     public Match match(String method, String path) {
-        String asked = isProbe(method) ? "GET" : method;
+        String asked = Request.isProbe(method) ? "GET" : method;
         Map<String, Route> methods = byPath.get(firstPart(path));
         HealthCheck check = HealthCheck.of(path);
         if (check == null && methods == null) {
@@ -468,12 +470,7 @@ public final class Routes implements AutoCloseable {
         return route == null ? new Match.WrongMethod(allowed(methods)) : new Match.Found(route);
     }
 
-    /// Returns true for methods that request only the status code of a GET.
-    public static boolean isProbe(String method) {
-        return method.equals("HEAD") || method.equals("OPTIONS");
-    }
-
-    private static String firstPart(String path) {
+    static String firstPart(String path) {
         int end = path.indexOf('/', 1);
         return path.substring(1, end < 0 ? path.length() : end);
     }

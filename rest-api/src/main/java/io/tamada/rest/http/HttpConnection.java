@@ -1,9 +1,9 @@
 package io.tamada.rest.http;
 
 import io.tamada.rest.RestSettings;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -12,7 +12,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -119,27 +121,25 @@ final class HttpConnection implements Runnable {
 
     /// TLS needs large buffers, so it starts only after the client has sent data.
     private void serveTls(SSLContext context) throws IOException {
-        int first = tcp.getInputStream().read();
+        PushbackInputStream raw = new PushbackInputStream(tcp.getInputStream());
+        int first = raw.read();
         if (first < 0 || !becomeBusy()) {
             return;
         }
-        SSLSocket secure =
-                (SSLSocket)
-                        context.getSocketFactory()
-                                .createSocket(
-                                        tcp,
-                                        new ByteArrayInputStream(new byte[] {(byte) first}),
-                                        true);
+        raw.unread(first);
+        // TLS reads this stream to its end before it would read from the socket itself.
+        HandshakeInput input = new HandshakeInput(raw, listener.handshakeTurns());
+        SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(tcp, input, true);
         socket = secure;
         HttpInput in = new HttpInput(secure.getInputStream());
         // The handshake and the first request are one transfer, which limits clients that send
         // nothing.
-        if (guard.guarded(() -> handshake(secure) && exchange(in)) && becomeIdle()) {
+        if (guard.guarded(() -> handshake(secure, input) && exchange(in)) && becomeIdle()) {
             serve(in);
         }
     }
 
-    private boolean handshake(SSLSocket secure) throws IOException {
+    private boolean handshake(SSLSocket secure, HandshakeInput input) throws IOException {
         RestSettings.Tls settings = listener.settings().tls();
         if (settings == null) {
             return false;
@@ -161,7 +161,11 @@ final class HttpConnection implements Runnable {
             }
         }
         secure.setSSLParameters(parameters);
-        secure.startHandshake();
+        try {
+            secure.startHandshake();
+        } finally {
+            input.endHandshake();
+        }
         try {
             certified = secure.getSession().getPeerCertificates().length > 0;
         } catch (SSLPeerUnverifiedException _) {
@@ -178,7 +182,8 @@ final class HttpConnection implements Runnable {
         try {
             head = RequestHead.read(in);
         } catch (ProtocolException e) {
-            send(Response.text(400, "Malformed request: " + e.getMessage()), false, false);
+            int status = e instanceof RequestHead.UriTooLongException ? 414 : 400;
+            send(Response.text(status, "Malformed request: " + e.getMessage()), false, false);
             return finish(in, true);
         }
         if (!guard.end()) {
@@ -192,35 +197,48 @@ final class HttpConnection implements Runnable {
                         && body.isConsumed()
                         && response.stream() == null
                         && listener.keepsAlive(client);
-        send(response, head.method().equals("HEAD"), keepAlive);
+        try (MemoryPool.Share share = listener.responses().share()) {
+            if (response.length() > ONE_WRITE_MAX && !share.growTo(response.length())) {
+                // The status of a command is sent even so, because it has been executed.
+                response = Request.isRead(head.method()) ? Response.busy() : response.withoutBody();
+            }
+            send(response, head.method().equals("HEAD"), keepAlive);
+        }
         return keepAlive || finish(in, !body.isConsumed());
     }
 
     private Request request(RequestHead head, RequestBody body) {
         Map<String, String> query;
+        Set<String> flags;
         try {
             query = Request.query(head.query());
+            flags = Request.flags(head.query());
         } catch (IllegalArgumentException _) {
             query = Map.of();
+            flags = Set.of();
         }
         return new Request(
                 head.method(),
                 head.path(),
                 query,
+                flags,
                 client.getAddress(),
                 head.header("authorization"),
                 certified,
                 new Page(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
-                bytesMax -> read(head, body, bytesMax));
+                (bytesMax, room) -> read(head, body, bytesMax, room));
     }
 
-    private Request.Read read(RequestHead head, RequestBody body, int bytesMax) {
+    private Request.Read read(
+            RequestHead head, RequestBody body, int bytesMax, LongPredicate room) {
         guard.begin();
         try {
-            if (head.expectsContinue() && head.contentLength() <= bytesMax) {
+            if (head.expectsContinue()
+                    && head.contentLength() <= bytesMax
+                    && room.test(head.contentLength())) {
                 socket.getOutputStream().write(CONTINUE);
             }
-            return body.read(bytesMax);
+            return body.read(bytesMax, room);
         } catch (IOException e) {
             return new Request.Read.Broken(String.valueOf(e.getMessage()));
         } finally {

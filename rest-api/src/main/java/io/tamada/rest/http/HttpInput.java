@@ -19,6 +19,14 @@ final class HttpInput {
     private int start;
     private int end;
 
+    static final class LineTooLongException extends ProtocolException {
+        private static final long serialVersionUID = 1;
+
+        LineTooLongException() {
+            super("too many bytes outside the body; the limit is " + RequestHead.BYTES_MAX);
+        }
+    }
+
     HttpInput(InputStream in) {
         this.in = in;
     }
@@ -51,8 +59,7 @@ final class HttpInput {
             }
             afterCr = next == '\r';
             if (!afterCr && line.append((char) next).length() > bytesMax) {
-                throw new ProtocolException(
-                        "too many bytes outside the body; the limit is " + RequestHead.BYTES_MAX);
+                throw new LineTooLongException();
             }
         }
         if (line.isEmpty() && !afterCr) {

@@ -45,6 +45,9 @@ public final class HttpTransport implements AutoCloseable {
     /// File descriptors reserved for the rest of the process.
     private static final int FILES_KEPT = 1_000;
 
+    /// The total size of the large responses that clients have not read yet.
+    private static final int RESPONSES_BYTES = 4 << 20;
+
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
     private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
 
@@ -57,6 +60,8 @@ public final class HttpTransport implements AutoCloseable {
     private final Thread acceptor;
     private final long connectionsMax = Long.getLong(CONNECTIONS_PROPERTY, connectionsMax());
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+    private final MemoryPool responses = new MemoryPool(RESPONSES_BYTES);
+    private final HandshakeTurns handshakeTurns = new HandshakeTurns();
     private final AtomicLong idleOrder = new AtomicLong();
     private volatile Function<Request, Response> answers;
     private volatile RestSettings settings;
@@ -161,6 +166,14 @@ public final class HttpTransport implements AutoCloseable {
 
     Response answer(Request request) {
         return answers.apply(request);
+    }
+
+    HandshakeTurns handshakeTurns() {
+        return handshakeTurns;
+    }
+
+    MemoryPool responses() {
+        return responses;
     }
 
     RestSettings settings() {

@@ -1,21 +1,21 @@
 package io.tamada.rest.http;
 
-import io.tamada.rest.endpoint.ConfigEndpoint;
-import io.tamada.rest.endpoint.Operations;
-import io.tamada.rest.endpoint.ReadEndpoints;
 import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP request, independent of the transport.
 ///
 /// @param path the path, without the query
-/// @param query the first value of each parameter; blank values are omitted, except for
-///   [flags][#isAsked]
+/// @param query the first value of each parameter; blank values are omitted
+/// @param flags the parameters that have no value, as in `?dry_run`
 /// @param remote the client address
 /// @param authorization the `Authorization` header; null if absent
 /// @param clientCertificate true if the client presented a valid certificate in the TLS handshake
@@ -25,22 +25,22 @@ public record Request(
         String method,
         String path,
         Map<String, String> query,
+        Set<String> flags,
         InetAddress remote,
         @Nullable String authorization,
         boolean clientCertificate,
         Page page,
         Body body) {
 
-    /// Parameters that need no value, as in `?dry_run`.
-    private static final Set<String> FLAGS =
-            Set.of(
-                    ReadEndpoints.FRESH,
-                    ReadEndpoints.OBSERVATIONS,
-                    Operations.ASYNC,
-                    ConfigEndpoint.DRY_RUN);
+    static final int PARAMETERS_MAX = 100;
 
     public interface Body {
-        Read read(int bytesMax);
+        /// @param room asked for the new size in bytes before the body grows
+        Read read(int bytesMax, LongPredicate room);
+
+        default Read read(int bytesMax) {
+            return read(bytesMax, _ -> true);
+        }
     }
 
     /// The result of reading a body.
@@ -53,18 +53,44 @@ public record Request(
 
         record TooLong() implements Read {}
 
+        /// Other requests hold the memory that this body needs.
+        record NoRoom() implements Read {}
+
         /// The body was incomplete, timed out, or was not valid UTF-8.
         record Broken(String problem) implements Read {}
     }
 
     public Request {
         query = Map.copyOf(query);
+        flags = Set.copyOf(flags);
     }
 
     /// Returns a copy with a body that has already been read.
     public Request with(Read read) {
         return new Request(
-                method, path, query, remote, authorization, clientCertificate, page, _ -> read);
+                method,
+                path,
+                query,
+                flags,
+                remote,
+                authorization,
+                clientCertificate,
+                page,
+                (_, _) -> read);
+    }
+
+    /// Returns true for methods that request only the status code of a GET.
+    public static boolean isProbe(String method) {
+        return method.equals("HEAD") || method.equals("OPTIONS");
+    }
+
+    /// Returns true for methods that change nothing.
+    static boolean isRead(String method) {
+        return method.equals("GET") || isProbe(method);
+    }
+
+    public boolean isRead() {
+        return isRead(method);
     }
 
     public @Nullable String parameter(String name) {
@@ -73,28 +99,50 @@ public record Request(
 
     /// Returns true for `?name`, and for `?name=VALUE` with any value except `false`.
     public boolean isAsked(String name) {
-        return query.containsKey(name) && !"false".equals(query.get(name));
+        return query.containsKey(name) ? !"false".equals(query.get(name)) : flags.contains(name);
     }
 
-    /// Parses the raw query of a URL.
+    /// Parses the parameters with a value in the raw query of a URL.
     ///
     /// @throws IllegalArgumentException if a percent escape is invalid
     public static Map<String, String> query(@Nullable String raw) {
-        if (raw == null || raw.isEmpty()) {
-            return Map.of();
-        }
         Map<String, String> result = new HashMap<>();
-        for (String pair : raw.split("&", -1)) {
-            int equals = pair.indexOf('=');
-            String name = decoded(equals < 0 ? pair : pair.substring(0, equals));
-            String value = equals < 0 ? "" : decoded(pair.substring(equals + 1));
-            if (!value.isEmpty()) {
-                result.putIfAbsent(name, value);
-            } else if (FLAGS.contains(name)) {
-                result.putIfAbsent(name, "true");
+        for (String pair : pairs(raw)) {
+            if (!value(pair).isEmpty()) {
+                result.putIfAbsent(name(pair), value(pair));
             }
         }
         return result;
+    }
+
+    /// Parses the parameters without a value in the raw query of a URL.
+    ///
+    /// @throws IllegalArgumentException if a percent escape is invalid
+    static Set<String> flags(@Nullable String raw) {
+        Set<String> result = new HashSet<>();
+        for (String pair : pairs(raw)) {
+            if (value(pair).isEmpty()) {
+                result.add(name(pair));
+            }
+        }
+        return result;
+    }
+
+    static boolean hasTooManyParameters(@Nullable String raw) {
+        return raw != null && raw.chars().filter(c -> c == '&').count() >= PARAMETERS_MAX;
+    }
+
+    private static List<String> pairs(@Nullable String raw) {
+        return raw == null || raw.isEmpty() ? List.of() : List.of(raw.split("&", -1));
+    }
+
+    private static String name(String pair) {
+        return decoded(pair.split("=", 2)[0]);
+    }
+
+    private static String value(String pair) {
+        int equals = pair.indexOf('=');
+        return equals < 0 ? "" : decoded(pair.substring(equals + 1));
     }
 
     private static String decoded(String text) {

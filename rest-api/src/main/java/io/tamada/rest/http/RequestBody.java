@@ -6,6 +6,8 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The body of one request, sent with a length or in chunks.
 final class RequestBody {
@@ -26,18 +28,18 @@ final class RequestBody {
     }
 
     /// Reads the body. Call it only once.
-    Request.Read read(int bytesMax) {
+    Request.Read read(int bytesMax, LongPredicate room) {
         if (!head.isChunked() && head.contentLength() < 0) {
             return new Request.Read.Absent();
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            boolean fits =
+            Request.Read refusal =
                     head.isChunked()
-                            ? chunks(bytes, bytesMax)
-                            : block(head.contentLength(), bytes, bytesMax);
-            if (!fits) {
-                return new Request.Read.TooLong();
+                            ? chunks(bytes, bytesMax, room)
+                            : block(head.contentLength(), bytes, bytesMax, room);
+            if (refusal != null) {
+                return refusal;
             }
             consumed = true;
             // Decode strictly: replacement characters would change a stored value.
@@ -53,28 +55,37 @@ final class RequestBody {
         }
     }
 
-    private boolean block(long length, ByteArrayOutputStream to, int bytesMax) throws IOException {
+    /// Returns null if the block has been read.
+    private Request.@Nullable Read block(
+            long length, ByteArrayOutputStream to, int bytesMax, LongPredicate room)
+            throws IOException {
         if (length > bytesMax - to.size()) {
-            return false;
+            return new Request.Read.TooLong();
+        }
+        if (!room.test(to.size() + length)) {
+            return new Request.Read.NoRoom();
         }
         in.copy(length, to);
-        return true;
+        return null;
     }
 
-    private boolean chunks(ByteArrayOutputStream to, int bytesMax) throws IOException {
+    /// Returns null if all chunks have been read.
+    private Request.@Nullable Read chunks(
+            ByteArrayOutputStream to, int bytesMax, LongPredicate room) throws IOException {
         for (long length = chunkLength(); length > 0; length = chunkLength()) {
-            if (!block(length, to, bytesMax)) {
-                return false;
+            Request.Read refusal = block(length, to, bytesMax, room);
+            if (refusal != null) {
+                return refusal;
             }
             if (!line(RequestHead.BYTES_MAX).isEmpty()) {
                 throw new ProtocolException("a chunk is longer than its declared size");
             }
         }
-        int room = RequestHead.BYTES_MAX;
-        for (String trailer = line(room); !trailer.isEmpty(); trailer = line(room)) {
-            room -= trailer.length();
+        int left = RequestHead.BYTES_MAX;
+        for (String trailer = line(left); !trailer.isEmpty(); trailer = line(left)) {
+            left -= trailer.length();
         }
-        return true;
+        return null;
     }
 
     private long chunkLength() throws IOException {

@@ -1,6 +1,5 @@
 package io.tamada.rest.http;
 
-import io.tamada.rest.endpoint.Routes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -10,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +32,22 @@ record RequestHead(
     private static final String LENGTH = "content-length";
     private static final String ENCODING = "transfer-encoding";
 
+    /// A proxy might use another value of these than this server does.
+    private static final Set<String> ONLY_ONCE = Set.of(LENGTH, ENCODING, "host");
+
     private static final String TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
     private static final Pattern NAME = Pattern.compile(TOKEN);
     private static final Pattern REQUEST_LINE =
             Pattern.compile("(" + TOKEN + ")[ \\t]+(\\S+)[ \\t]+HTTP/1\\.(\\d)[ \\t]*");
+
+    /// The request line is too long, or has too many parameters.
+    static final class UriTooLongException extends ProtocolException {
+        private static final long serialVersionUID = 1;
+
+        UriTooLongException(String message) {
+            super(message);
+        }
+    }
 
     /// Reads the next request line and headers.
     ///
@@ -43,11 +55,11 @@ record RequestHead(
     /// @throws EOFException if the input ends prematurely
     static RequestHead read(HttpInput in) throws IOException {
         int room = BYTES_MAX;
-        String line = in.line(room);
+        String line = requestLine(in, room);
         // Some clients send a line end after the previous request's body.
         while (line != null && line.isEmpty() && room > 0) {
             room -= 2;
-            line = in.line(room);
+            line = requestLine(in, room);
         }
         if (line == null) {
             throw new EOFException("no request");
@@ -58,12 +70,25 @@ record RequestHead(
         }
         String method = parts.group(1);
         URI target = target(parts.group(2));
+        if (Request.hasTooManyParameters(target.getRawQuery())) {
+            throw new UriTooLongException(
+                    "too many parameters; the limit is " + Request.PARAMETERS_MAX);
+        }
         return new RequestHead(
                 method,
                 target.getPath().isEmpty() ? "/" : target.getPath(),
                 target.getRawQuery(),
                 parts.group(3).equals("0"),
-                headers(in, room - line.length(), method.equals("GET") || Routes.isProbe(method)));
+                headers(in, room - line.length(), Request.isRead(method)));
+    }
+
+    private static @Nullable String requestLine(HttpInput in, int bytesMax) throws IOException {
+        try {
+            return in.line(bytesMax);
+        } catch (HttpInput.LineTooLongException e) {
+            throw new UriTooLongException(
+                    "the URI is too long; the limit is " + BYTES_MAX + " bytes");
+        }
     }
 
     private static URI target(String text) throws ProtocolException {
@@ -102,7 +127,7 @@ record RequestHead(
                 throw new ProtocolException("expected a header of the form Name: value");
             }
             if (headers.putIfAbsent(name, line.substring(colon + 1).strip()) != null
-                    && (name.equals(LENGTH) || name.equals(ENCODING))) {
+                    && ONLY_ONCE.contains(name)) {
                 throw new ProtocolException(name + " is specified more than once");
             }
         }

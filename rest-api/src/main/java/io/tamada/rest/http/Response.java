@@ -59,6 +59,12 @@ public final class Response {
         return new Response(status, PLAIN, text.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
+    /// Refuses a request because of the load. Nothing has been done for it.
+    public static Response busy() {
+        return text(503, "This member is handling too many requests; try again later")
+                .with("Retry-After", "1");
+    }
+
     public static Response json(int status, @Nullable Object tree) {
         return new Response(
                 status,

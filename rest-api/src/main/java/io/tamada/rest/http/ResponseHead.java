@@ -90,6 +90,7 @@ final class ResponseHead {
             case 411 -> "Length Required";
             case 412 -> "Precondition Failed";
             case 413 -> "Request Entity Too Large";
+            case 414 -> "URI Too Long";
             case 422 -> "Unprocessable Entity";
             case 429 -> "Too Many Requests";
             case 500 -> "Internal Server Error";

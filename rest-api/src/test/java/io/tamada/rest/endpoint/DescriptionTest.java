@@ -57,15 +57,28 @@ class DescriptionTest {
 
             As in Patroni, any other path with a word that starts with `standby-leader`, `leader`, `primary`, `master`, `read-write`,
             `replica`, `read-only` or `health` runs that health check: `/healthz` is `/health`. All remaining paths return 404.
-            An unsupported method returns 405, and a body that is too large returns 413. Request lines can end with CRLF or a bare LF.
+            An unsupported method returns 405, and a body that is too large returns 413. A URI that is too long returns 414, and a
+            repeated `Host` header 400. Request lines can end with CRLF or a bare LF.
 
             | Limit | Value |
             |---|---|
-            | Request line and headers | 16 kB, 100 headers |
-            | Request body | 1 MB |
+            | Request line and headers | 16 kB, 100 headers, 100 parameters |
+            | Request body | 1 MB, 10,000 JSON values |
+            | Dynamic configuration | 256 kB, 10,000 JSON values. A larger one can be changed but cannot grow |
             | Time to send a request or read a response | 10 s |
             | Idle connection timeout | 30 s |
             | Connections | 2048, or fewer if the open file limit is low. At the limit, a new connection replaces the one idle for longest |
+            | Requests being received or responses being sent | 256. At the limit, the oldest connection is closed |
+
+            The following limits apply to all clients together. A request beyond them is not executed, and gets 503 with `Retry-After`.
+            Health checks, `/patroni` and `/failsafe` are exempt, unless the request or response body exceeds 16 kB.
+
+            | Limit | Value |
+            |---|---|
+            | Requests being handled | 64 reads, 32 commands, and 32 requests to `/pooler` and `/citus` |
+            | Request bodies over 1 kB | 8 MB of heap, estimated at 64 times the size and at most 6 MB for one body |
+            | Responses over 16 kB that have not been read | 4 MB. Beyond it, a command is executed and returns its status code without a body |
+            | Journal requests | One local and three forwarded. Others wait for up to 2 s |
 
             This page is generated from the routes by `DescriptionTest`. Every member serves the same description at `/openapi.json`.
             """;

@@ -1,0 +1,82 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.http.MemoryPool;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+
+/// Limits the heap that the requests being handled take together. Beyond a limit, the response is
+/// an immediate 503.
+///
+/// Reads, commands and requests from other members are counted separately, so that no kind crowds
+/// out another. Health checks, status requests and failsafe requests are not counted, because
+/// nothing keeps them waiting.
+public final class Admission {
+
+    private static final int READS_MAX = 64;
+    public static final int COMMANDS_MAX = 32;
+    private static final int PEERS_MAX = 32;
+
+    /// A body up to this size is read without a share, as the headers are: an upload that stalls
+    /// must not keep out a failsafe request.
+    private static final int SMALL_UPLOAD = 16 * 1024;
+
+    private static final int BODIES_BYTES = 8 << 20;
+
+    private static final Set<String> FROM_PEERS = Set.of("pooler", "citus", "mpp");
+
+    private final int bytesMax;
+    private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
+    private final Semaphore reads = new Semaphore(READS_MAX);
+    private final Semaphore commands = new Semaphore(COMMANDS_MAX);
+    private final Semaphore peers = new Semaphore(PEERS_MAX);
+
+    /// @param bytesMax the maximum size of one body
+    public Admission(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /// Passes an authorized request to its endpoint, if there is room. A command is counted only
+    /// after its body has arrived.
+    public Response answer(Routes.Route route, Request request) throws InterruptedException {
+        String path = Routes.firstPart(request.path());
+        if (request.isRead()) {
+            return route.guard() == Guard.OPEN || path.equals("patroni")
+                    ? route.endpoint().answer(request)
+                    : counted(reads, route, request);
+        }
+        try (MemoryPool.Share share = bodies.share()) {
+            Request.Read body =
+                    request.body()
+                            .read(
+                                    bytesMax,
+                                    size ->
+                                            size <= SMALL_UPLOAD
+                                                    || share.growTo(Bodies.cost(size)));
+            if (body instanceof Request.Read.NoRoom) {
+                return Response.busy();
+            }
+            if (route.guard() == Guard.FAILSAFE) {
+                return route.endpoint().answer(request.with(body));
+            }
+            return share.growTo(Bodies.cost(body))
+                    ? counted(
+                            FROM_PEERS.contains(path) ? peers : commands, route, request.with(body))
+                    : Response.busy();
+        }
+    }
+
+    private static Response counted(Semaphore kind, Routes.Route route, Request request)
+            throws InterruptedException {
+        if (!kind.tryAcquire()) {
+            return Response.busy();
+        }
+        try {
+            return route.endpoint().answer(request);
+        } finally {
+            kind.release();
+        }
+    }
+}

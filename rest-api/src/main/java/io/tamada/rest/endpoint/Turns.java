@@ -1,0 +1,32 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// An endpoint that needs megabytes for one response, and therefore handles few requests at a time.
+final class Turns implements Endpoint {
+
+    private static final int WAIT_SECONDS = 2;
+
+    private final Semaphore free;
+    private final Endpoint endpoint;
+
+    Turns(int atOnce, Endpoint endpoint) {
+        this.free = new Semaphore(atOnce, true);
+        this.endpoint = endpoint;
+    }
+
+    @Override
+    public Response answer(Request request) throws InterruptedException {
+        if (!free.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            return Response.busy();
+        }
+        try {
+            return endpoint.answer(request);
+        } finally {
+            free.release();
+        }
+    }
+}

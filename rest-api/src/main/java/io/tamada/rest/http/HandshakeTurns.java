@@ -1,0 +1,34 @@
+package io.tamada.rest.http;
+
+import java.util.concurrent.Semaphore;
+
+/// Limits the number of TLS handshakes that compute at a time.
+///
+/// A handshake takes milliseconds of CPU time, and virtual threads are not preempted. Hundreds of
+/// them would otherwise delay the threads that renew the leader lease.
+final class HandshakeTurns {
+
+    private static final int AT_ONCE_MAX = 2;
+
+    private final Semaphore turns = new Semaphore(AT_ONCE_MAX, true);
+
+    /// Only one new handshake competes for a turn, so that those that have begun finish in time.
+    private final Semaphore newcomer = new Semaphore(1, true);
+
+    void acquireFirst() throws InterruptedException {
+        newcomer.acquire();
+        try {
+            turns.acquire();
+        } finally {
+            newcomer.release();
+        }
+    }
+
+    void acquireAgain() throws InterruptedException {
+        turns.acquire();
+    }
+
+    void release() {
+        turns.release();
+    }
+}
