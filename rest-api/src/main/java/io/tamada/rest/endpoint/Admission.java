@@ -25,6 +25,7 @@ public final class Admission {
 
     private static final int BODIES_BYTES = 8 << 20;
 
+    private static final Set<String> UNCOUNTED = Set.of("patroni", "liveness", "readiness");
     private static final Set<String> FROM_PEERS = Set.of("pooler", "citus", "mpp");
 
     private final int bytesMax;
@@ -43,7 +44,7 @@ public final class Admission {
     public Response answer(Routes.Route route, Request request) throws InterruptedException {
         String path = Routes.firstPart(request.path());
         if (request.isRead()) {
-            return route.guard() == Guard.OPEN || path.equals("patroni")
+            return UNCOUNTED.contains(path)
                     ? route.endpoint().answer(request)
                     : counted(reads, route, request);
         }

@@ -153,7 +153,7 @@ public final class Routes implements AutoCloseable {
                 "/trend",
                 Operation.of("Returns the members' WAL positions over the last hour.")
                         .answers(200, "One sample every 10 seconds, oldest first."),
-                _ -> Response.json(200, trend.document()));
+                new Turns(1, _ -> Response.json(200, trend.document())));
         read(
                 "/events",
                 Operation.of("Streams role changes, decisions and member state changes.")
@@ -170,7 +170,7 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Returns the dynamic configuration.")
                         .answers(200, "The configuration.")
                         .answers(502, "The configuration is missing or is not a JSON object."),
-                reads.withAge(config::get));
+                new Turns(1, reads.withAge(config::get)));
         change(
                 "PATCH",
                 "/config",
@@ -416,7 +416,7 @@ public final class Routes implements AutoCloseable {
         open(
                 "/openapi.json",
                 Operation.of("Returns this API description.").answers(200, "An OpenAPI document."),
-                _ -> Response.json(200, OpenApi.of(described)));
+                new Turns(1, _ -> Response.json(200, OpenApi.of(described))));
     }
 
     private void read(String path, Operation operation, Endpoint endpoint) {

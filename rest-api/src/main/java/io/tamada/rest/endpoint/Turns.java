@@ -5,7 +5,8 @@ import io.tamada.rest.http.Response;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// An endpoint that needs megabytes for one response, and therefore handles few requests at a time.
+/// An endpoint that may need megabytes or milliseconds for one response. It handles few requests at
+/// a time, which leaves heap and carrier threads for the HA loop.
 final class Turns implements Endpoint {
 
     private static final int WAIT_SECONDS = 2;

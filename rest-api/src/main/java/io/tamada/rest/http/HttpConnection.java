@@ -38,6 +38,10 @@ final class HttpConnection implements Runnable {
     /// A body up to this size is sent with the headers in a single write.
     private static final int ONE_WRITE_MAX = 16 * 1024;
 
+    /// A connection whose next request is always ready never blocks. It gives up its carrier thread
+    /// after this many requests, because the HA loop runs on the same carriers.
+    private static final int YIELD_INTERVAL = 16;
+
     private static final byte[] CONTINUE =
             "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -103,10 +107,14 @@ final class HttpConnection implements Runnable {
         }
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     private void serve(HttpInput in) throws IOException {
         boolean open = true;
-        while (open && in.await() && becomeBusy()) {
+        for (long served = 1; open && in.await() && becomeBusy(); served++) {
             open = guard.guarded(() -> exchange(in)) && becomeIdle();
+            if (served % YIELD_INTERVAL == 0) {
+                Thread.yield();
+            }
         }
     }
 
