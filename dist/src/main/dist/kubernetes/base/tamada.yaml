@@ -179,11 +179,15 @@ spec:
             - {name: PATRONI_SUPERUSER_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: superuser}}}
             - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: replication}}}
             - {name: PATRONI_RESTAPI_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: rest}}}
+          # Gives the agent five minutes to start on an overloaded node.
+          startupProbe:
+            tcpSocket: {port: rest}
+            periodSeconds: 2
+            failureThreshold: 150
           # Checks that the HA loop is running. It fails only if a restart would help, never because
           # PostgreSQL or the Kubernetes API is unreachable.
           livenessProbe:
             httpGet: {path: /liveness, port: rest}
-            initialDelaySeconds: 10
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
