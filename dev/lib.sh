@@ -151,12 +151,6 @@ require_browser() {
         say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
 }
 
-# For the test of the configuration in docs/haproxy.md, which is skipped without HAProxy.
-require_proxy() {
-    [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || install haproxy ||
-        say "HAProxy could not be installed (Debian: haproxy); its test is skipped." >&2
-}
-
 # Fetches the package lists, which dev/servers/install needs. Only root can do this.
 require_package_lists() {
     ! command -v apt-cache >/dev/null || apt-cache show etcd-server >/dev/null 2>&1 || apt-get -qq update >&2 || true
