@@ -107,6 +107,17 @@ class RequestLimitsTest {
         loadRestApi();
     }
 
+    @Test
+    @Tag("full")
+    @Timeout(600)
+    void manyVersionsOfALargeConfiguration() throws Exception {
+        for (int version = 0; version < 60; version++) {
+            storeLargeConfiguration(version);
+        }
+        assertThat(status(request("GET /journal?observations&limit=1000", ""))).isEqualTo(200);
+        assertServing();
+    }
+
     /// The connections of one kind stay open during the next.
     private void loadRestApi() throws Exception {
         String text = "\"%s\":\"" + "\u20ac".repeat(330_000) + "\"";

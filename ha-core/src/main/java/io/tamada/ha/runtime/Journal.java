@@ -9,6 +9,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -26,6 +27,10 @@ final class Journal {
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
     private static final int MOST = 1000;
     private static final int MOST_RECORDED = 100;
+
+    /// Each recorded decision keeps the dynamic configuration that it saw, so a large configuration
+    /// reduces their number.
+    private static final long RECORDED_CONFIG_BYTES = 2 << 20;
 
     private final Deque<JournalEntry> entries = new ArrayDeque<>();
     private final Deque<RecordedDecision> recorded = new ArrayDeque<>();
@@ -86,7 +91,8 @@ final class Journal {
         add(entries, entry, MOST);
         last = entry;
         RecordedDecision decision = new RecordedDecision(entry, seen);
-        add(recorded, decision, MOST_RECORDED);
+        long fitting = RECORDED_CONFIG_BYTES / heapBytes(seen.settings().document().root());
+        add(recorded, decision, Math.clamp(fitting, 1, MOST_RECORDED));
         try {
             sink.note(decision);
         } catch (RuntimeException | Error e) {
@@ -114,9 +120,20 @@ final class Journal {
 
     private static <T> void add(Deque<T> all, T item, int most) {
         all.addLast(item);
-        if (all.size() > most) {
+        while (all.size() > most) {
             all.removeFirst();
         }
+    }
+
+    /// Estimates the size of a parsed JSON value.
+    private static long heapBytes(@Nullable Object value) {
+        return 48
+                + switch (value) {
+                    case Map<?, ?> map -> heapBytes(map.keySet()) + heapBytes(map.values());
+                    case Collection<?> all -> all.stream().mapToLong(Journal::heapBytes).sum();
+                    case String text -> text.length();
+                    case null, default -> 0;
+                };
     }
 
     synchronized List<JournalEntry> newest(int most) {
