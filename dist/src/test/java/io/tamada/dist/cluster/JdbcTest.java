@@ -248,6 +248,7 @@ class JdbcTest {
 
         primary.start();
         standby.start();
+        cluster.awaitHealthy();
         cluster.ctl("resume");
         cluster.awaitHealthy();
         Eventually.holdsFor(
