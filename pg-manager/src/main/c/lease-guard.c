@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
@@ -119,11 +120,19 @@ static bool read_file(int file, struct record *newest) {
     return found;
 }
 
-// Reads the current record. Uses the new file if it was replaced, and the open one if it was deleted.
+static bool is_same_file(int a, int b) {
+    struct stat first, second;
+    return fstat(a, &first) == 0 && fstat(b, &second) == 0 && first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}
+
+// Reads the current record. Uses the open file if it was deleted, and the new one if it was replaced. An agent that had to create
+// a new file does not know the deadline in the old one, so that deadline stands until the new file has one.
 // Leaves *record unchanged if nothing can be read.
 static bool read_state(struct record *record) {
     int file = open(record_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-    if (file >= 0 && read_file(file, record)) {
+    struct record found;
+    if (file >= 0 && read_file(file, &found) && (found.armed || !record->armed || is_same_file(file, record_file))) {
+        *record = found;
         if (record_file >= 0) {
             close(record_file);
         }
@@ -256,6 +265,7 @@ static int watch(int64_t generation, int parent) {
             }
         } else if (record.armed) {
             next = earlier(next, record.ask_at);
+            hold_server();
         } else if (!agent_is_there) {
             return 0;
         }
@@ -275,7 +285,7 @@ int main(int count, char **arguments) {
         return 1; // the agent has exited, and its PID may have been reused
     }
     record_path = arguments[1];
-    servers_of(arguments[4], arguments[5]);
+    servers_of(record_path, arguments[4], arguments[5]);
     timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
     if (timer < 0) {
         perror("lease-guard: timerfd_create");

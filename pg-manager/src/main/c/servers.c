@@ -1,9 +1,11 @@
-// A process belongs to the server if it runs the server executable and its working directory is the data directory. Both are
-// checked after a pidfd is opened, so PID reuse is harmless. PostgreSQL backends have their own process groups, so each is found
-// individually. This includes backends that outlive a killed postmaster and could still acknowledge a commit.
+// A server is a postmaster, known by its PID and start time, with its children. These include the orphans of a killed postmaster,
+// which could still acknowledge a commit, and are known by their working directory. ServerIdentity.java has the same definition.
+//
+// The path of the data directory is followed only while no postmaster is held: it may lead elsewhere later, and its disk may hang.
 // No memory is allocated.
 #include "servers.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
@@ -16,12 +18,84 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+// The kernel keeps this many bytes of the name that a process was started with.
+#define NAME_KEPT 15
+// PF_FORKNOEXEC in the kernel's sched.h.
+#define FORKED 0x40u
+
+struct process {
+    int pid;
+    int parent;
+    unsigned long long start; // distinguishes it from a later process with the same PID
+    bool forked;              // it still runs the program of the process that forked it
+    char name[NAME_KEPT + 1];
+};
+
+struct directory {
+    unsigned long long device;
+    unsigned long long inode;
+};
+
+struct server {
+    int pid; // of the postmaster; 0 for no server
+    unsigned long long start;
+    struct directory directory;
+    bool detached; // the path stopped leading to it while it was running
+};
+
+static char record_path[PATH_MAX];
 static char data_directory[PATH_MAX];
 static char program_name[NAME_MAX + 1];
+static struct server held;
+// The agent's last record. The held server outlasts the loss of that file.
+static struct server recorded;
+// Whether the held server was running when it was last due to be stopped.
+static bool was_fenced;
+// What the path led to at the start of the current search.
+static struct directory at_path;
 
-void servers_of(const char *directory, const char *program) {
+void servers_of(const char *state_file, const char *directory, const char *program) {
+    snprintf(record_path, sizeof record_path, "%s.server", state_file);
     snprintf(data_directory, sizeof data_directory, "%s", directory);
     snprintf(program_name, sizeof program_name, "%s", program);
+}
+
+// ---- one process ----------------------------------------------------------------------------------------------------------
+
+// Returns the length of the text, which is terminated; 0 if it cannot be read.
+static size_t read_entry(int pid, const char *name, char *text, size_t size) {
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    ssize_t length = file < 0 ? 0 : read(file, text, size - 1);
+    if (file >= 0) {
+        close(file);
+    }
+    length = length < 0 ? 0 : length;
+    text[length] = 0;
+    return (size_t)length;
+}
+
+// Returns false unless the process is alive. See proc(5); the name is in parentheses and may hold any character.
+static bool read_process(int pid, struct process *process) {
+    char text[1024], state;
+    unsigned flags;
+    read_entry(pid, "stat", text, sizeof text);
+    char *begin = strchr(text, '('), *end = strrchr(text, ')');
+    if (!begin || !end ||
+            sscanf(end + 1, " %c %d %*s %*s %*s %*s %u %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %llu", &state,
+                    &process->parent, &flags, &process->start) != 4) {
+        return false;
+    }
+    snprintf(process->name, sizeof process->name, "%.*s", (int)(end - begin - 1), begin + 1);
+    process->pid = pid;
+    process->forked = flags & FORKED;
+    return state != 'Z' && state != 'X';
+}
+
+static bool is_alive(int pid, unsigned long long start) {
+    struct process process;
+    return pid > 0 && read_process(pid, &process) && process.start == start;
 }
 
 int open_process(int pid) {
@@ -36,27 +110,30 @@ static bool is_called(const char *name, const char *program, size_t kept) {
     return strncmp(name, program, kept) == 0 || strncmp(name, wrapped, kept) == 0;
 }
 
-// Checks the name that the process was started with, which may be a link. The kernel keeps the first 15 bytes.
-static bool was_started_as_program(int pid) {
-    char path[64], name[16] = "";
-    snprintf(path, sizeof path, "/proc/%d/comm", pid);
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0) {
-        return false;
+// The process is verified after its pidfd is opened, so PID reuse is harmless.
+static void send_signal(int pid, unsigned long long start, int signal) {
+    int process = open_process(pid);
+    if (signal != 0 && is_alive(pid, start)) {
+        if (process >= 0) {
+            syscall(SYS_pidfd_send_signal, process, signal, NULL, 0);
+        } else {
+            kill(pid, signal); // Linux before 5.3
+        }
     }
-    ssize_t length = read(file, name, sizeof name);
-    close(file);
-    if (length <= 1) {
-        return false;
+    if (process >= 0) {
+        close(process);
     }
-    name[length - 1] = 0; // replaces the newline
-    return is_called(name, program_name, sizeof name - 1);
+}
+
+// The name that the process was started with may be that of a link.
+static bool was_started_as_program(const struct process *process) {
+    return is_called(process->name, program_name, NAME_KEPT);
 }
 
 // The configured name may be a script that runs the real PostgreSQL executable.
-static bool runs_program(int pid) {
+static bool runs_program(const struct process *process) {
     char link[64], target[PATH_MAX];
-    snprintf(link, sizeof link, "/proc/%d/exe", pid);
+    snprintf(link, sizeof link, "/proc/%d/exe", process->pid);
     ssize_t length = readlink(link, target, sizeof target - 1);
     if (length < 0) {
         return false; // a zombie, a kernel thread, or another user's
@@ -69,31 +146,70 @@ static bool runs_program(int pid) {
         *deleted = 0; // still running after a package upgrade
     }
     return is_called(name, program_name, sizeof target) || is_called(name, "postgres", sizeof target) ||
-            is_called(name, "postmaster", sizeof target) || was_started_as_program(pid);
+            is_called(name, "postmaster", sizeof target) || was_started_as_program(process);
 }
 
-static bool works_in(int pid, const struct stat *directory) {
-    char link[64];
-    struct stat own;
-    snprintf(link, sizeof link, "/proc/%d/cwd", pid);
-    return stat(link, &own) == 0 && own.st_dev == directory->st_dev && own.st_ino == directory->st_ino;
+static bool has_server_parent(const struct process *process) {
+    struct process parent;
+    return read_process(process->parent, &parent) && runs_program(&parent);
 }
 
-// Signals the process if it belongs to the server, and returns whether it does.
-static bool signal_if_server(int pid, const struct stat *directory, int signal) {
-    int process = open_process(pid);
-    bool hit = runs_program(pid) && works_in(pid, directory);
-    if (hit && signal != 0) {
-        if (process >= 0) {
-            syscall(SYS_pidfd_send_signal, process, signal, NULL, 0);
-        } else {
-            kill(pid, signal); // Linux before 5.3; the PID was verified just above
+// Whether the command line contains `-D PATH`.
+static bool was_started_on_path(int pid) {
+    static char text[2 * PATH_MAX];
+    size_t length = read_entry(pid, "cmdline", text, sizeof text);
+    for (size_t at = 0; at + sizeof "-D" < length; at += strlen(text + at) + 1) {
+        if (strcmp(text + at, "-D") == 0) {
+            return strcmp(text + at + sizeof "-D", data_directory) == 0;
         }
     }
-    if (process >= 0) {
-        close(process);
+    return false;
+}
+
+static bool identify(const char *path, struct directory *directory) {
+    struct stat file;
+    if (stat(path, &file) != 0) {
+        return false;
     }
-    return hit;
+    *directory = (struct directory){file.st_dev, file.st_ino};
+    return true;
+}
+
+static bool identify_directory_of(int pid, struct directory *directory) {
+    char link[64];
+    snprintf(link, sizeof link, "/proc/%d/cwd", pid);
+    return identify(link, directory);
+}
+
+static bool is_same(struct directory a, struct directory b) {
+    return a.device == b.device && a.inode == b.inode;
+}
+
+// ---- the members of a server ----------------------------------------------------------------------------------------------
+
+static bool is_child(const struct process *process) {
+    return process->parent == held.pid;
+}
+
+// Another server may get a directory with the same numbers, so its live processes never count. Killing its orphans does no harm,
+// so any orphan on a failed file system counts.
+static bool is_orphan(const struct process *process) {
+    struct directory own;
+    if (!process->forked || !runs_program(process) || has_server_parent(process)) {
+        return false;
+    }
+    return identify_directory_of(process->pid, &own) ? is_same(own, held.directory) : errno != ENOENT && errno != EACCES;
+}
+
+// After the path has been redirected, a server there belongs to another cluster, unless it was started on this path.
+static bool works_at_path(const struct process *process) {
+    struct directory own;
+    return runs_program(process) && identify_directory_of(process->pid, &own) && is_same(own, at_path) &&
+            (!held.detached || was_started_on_path(process->pid));
+}
+
+static bool is_postmaster_at_path(const struct process *process) {
+    return !process->forked && works_at_path(process) && !has_server_parent(process);
 }
 
 // An entry of a directory, as the kernel writes it, see getdents64(2).
@@ -105,12 +221,10 @@ struct entry {
     char name[];
 };
 
-int signal_servers(int signal) {
+// Signals the matching processes and returns their number.
+// last: receives one of them, unless it is NULL
+static int signal_matching(bool (*matches)(const struct process *), int signal, struct process *last) {
     static char entries[16384] __attribute__((aligned(8)));
-    struct stat directory;
-    if (stat(data_directory, &directory) != 0) {
-        return 0;
-    }
     int proc = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (proc < 0) {
         return 0;
@@ -119,10 +233,130 @@ int signal_servers(int signal) {
     long size;
     while ((size = syscall(SYS_getdents64, proc, entries, sizeof entries)) > 0) {
         for (long at = 0; at < size; at += ((struct entry *)(entries + at))->length) {
+            struct process process;
             int pid = atoi(((struct entry *)(entries + at))->name);
-            count += pid > 0 && signal_if_server(pid, &directory, signal);
+            if (pid > 0 && read_process(pid, &process) && matches(&process)) {
+                send_signal(pid, process.start, signal);
+                count++;
+                if (last) {
+                    *last = process;
+                }
+            }
         }
     }
     close(proc);
     return count;
+}
+
+// ---- the agent's record; see ServerRecord.java ----------------------------------------------------------------------------
+
+// Opens and reads the record. Returns -1 if there is none, or if another user could have written it.
+static int open_record(int mode, struct server *server) {
+    char text[256] = "";
+    struct stat status;
+    int file = open(record_path, mode | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (file < 0) {
+        return -1;
+    }
+    if (fstat(file, &status) != 0 || status.st_uid != geteuid() || read(file, text, sizeof text - 1) <= 0 ||
+            sscanf(text, "server 1 %d %llu %llu %llu", &server->pid, &server->start, &server->directory.device,
+                    &server->directory.inode) != 4) {
+        close(file);
+        return -1;
+    }
+    server->detached = strstr(text, "\ndetached\n");
+    return file;
+}
+
+static bool is_same_server(const struct server *a, const struct server *b) {
+    return a->pid == b->pid && a->start == b->start;
+}
+
+static void hold(struct server server) {
+    was_fenced = was_fenced && is_same_server(&server, &held);
+    held = server;
+}
+
+static void hold_recorded(void) {
+    struct server server;
+    int file = open_record(O_RDONLY, &server);
+    if (file < 0) {
+        return;
+    }
+    close(file);
+    bool changed = !is_same_server(&server, &recorded) || !is_same(server.directory, recorded.directory) ||
+            server.detached != recorded.detached;
+    if (changed && (is_alive(server.pid, server.start) || !is_alive(held.pid, held.start))) {
+        hold(server);
+    }
+    recorded = server;
+}
+
+// Tells the agent that the directory changed before the server stopped, so that it starts nothing there.
+static void record_detached(void) {
+    struct server server;
+    int file = open_record(O_RDWR | O_APPEND, &server);
+    if (file < 0) {
+        return;
+    }
+    if (is_same_server(&server, &held) && !server.detached && write(file, "detached\n", 9) < 0) {
+        errno = 0;
+    }
+    close(file);
+}
+
+// ---- the interface --------------------------------------------------------------------------------------------------------
+
+// Returns whether the path leads anywhere.
+static bool follow_path(void) {
+    bool found = identify(data_directory, &at_path);
+    bool detached = (was_fenced || held.detached) && !(found && is_same(at_path, held.directory));
+    if (detached && !held.detached) {
+        record_detached();
+    }
+    held.detached = detached;
+    was_fenced = false;
+    return found;
+}
+
+static bool adopt(void) {
+    struct process postmaster;
+    if (signal_matching(is_postmaster_at_path, 0, &postmaster) == 0) {
+        return false;
+    }
+    hold((struct server){postmaster.pid, postmaster.start, at_path, false});
+    return true;
+}
+
+void hold_server(void) {
+    hold_recorded();
+    if (!is_alive(held.pid, held.start) && (held.pid == 0 || signal_matching(is_orphan, 0, NULL) == 0) && follow_path()) {
+        adopt();
+    }
+}
+
+// Signals the held server without any access to its path.
+static int signal_held(int signal) {
+    int count = 0;
+    if (is_alive(held.pid, held.start)) {
+        // A suspended postmaster cannot fork, and its children keep their parent until they have been found.
+        send_signal(held.pid, held.start, signal == SIGKILL ? SIGSTOP : signal);
+        count = 1 + signal_matching(is_child, signal, NULL);
+        send_signal(held.pid, held.start, signal == SIGKILL ? SIGKILL : 0);
+    }
+    if (held.pid != 0) {
+        count += signal_matching(is_orphan, signal, NULL);
+    }
+    was_fenced = was_fenced || count > 0;
+    return count;
+}
+
+int signal_servers(int signal) {
+    hold_recorded();
+    int count = signal_held(signal);
+    if (count > 0 || !follow_path()) {
+        return count;
+    }
+    count = adopt() ? signal_held(signal) : 0;
+    return count + signal_matching(works_at_path, signal, NULL);
 }

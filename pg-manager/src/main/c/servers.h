@@ -1,10 +1,13 @@
-// Finds and signals the processes of one PostgreSQL server without relying on stored PIDs.
+// Keeps hold of the processes of one PostgreSQL server, and signals them.
 #ifndef SERVERS_H
 #define SERVERS_H
 
-// Selects the server by its executable name and working directory.
-// The directory need not exist yet.
-void servers_of(const char *directory, const char *program);
+// Selects the server by its data directory, which need not exist yet, and its executable name.
+// state_file: the guard's state file, next to which the agent records the server
+void servers_of(const char *state_file, const char *directory, const char *program);
+
+// Takes hold of the server that the agent has recorded, or else of the one that runs in the data directory.
+void hold_server(void);
 
 // Sends a signal to every process of the server, or only counts them if the signal is 0.
 // Returns the number of processes.

@@ -9,6 +9,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.process.ServerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ final class DynamicCache implements AutoCloseable {
     }
 
     private boolean write(ConfigDocument document) {
-        if (!Files.exists(dataDir.resolve("PG_VERSION"))) {
+        if (!Files.exists(dataDir.resolve("PG_VERSION")) || ServerRecord.leadsElsewhere(dataDir)) {
             return false;
         }
         Path temporary = null;

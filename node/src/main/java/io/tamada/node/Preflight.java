@@ -7,6 +7,9 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.ServerIdentity;
+import io.tamada.pg.process.ServerRecord;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,11 +50,21 @@ final class Preflight {
     /// Runs all checks except those of the ports and the operating system user.
     List<Finding> files() {
         parts();
+        int first = findings.size();
         dataDirectory();
         programs();
         socketDirectories();
+        if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
+            // These prevent only its next start. Meanwhile the running server needs an agent.
+            findings.subList(first, findings.size()).replaceAll(Preflight::notFatal);
+        }
         logDirectory();
         return List.copyOf(findings);
+    }
+
+    private static Finding notFatal(Finding finding) {
+        return new Finding(
+                Finding.Severity.INVALID, finding.place(), finding.path(), finding.text());
     }
 
     /// Checks that the listen ports are free. A postmaster of this data directory may already use
@@ -59,7 +72,9 @@ final class Preflight {
     List<Finding> ports() {
         List<Finding> before = List.copyOf(findings);
         port("restapi", "listen");
-        if (!RunningPostmaster.of(dataDir()).isPresent()) {
+        if (!ServerRecord.isRunning(dataDir())
+                && OsProcess.workingIn(dataDir(), ServerIdentity.PROGRAMS).isEmpty()
+                && RunningPostmaster.of(dataDir()).isEmpty()) {
             port("postgresql", "listen");
         }
         // An embedded DCS has its listen address in one of these settings.

@@ -29,6 +29,8 @@ import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.ServerRecord;
 import io.tamada.pg.rewind.DivergenceCheck;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
@@ -74,6 +76,7 @@ public final class PostgresManager implements PostgresControl {
     private static final Duration FENCE_TIMEOUT = Duration.ofMillis(400);
 
     private final Function<ClusterSettings, @Nullable ServerSettings> effective;
+    private final TimeSource time;
     private final CommandRunner runner = new CommandRunner();
     private final ServerRuntimeState memory = new ServerRuntimeState();
     private final KeptSession session = new KeptSession(this::openSession);
@@ -95,6 +98,7 @@ public final class PostgresManager implements PostgresControl {
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
     private volatile DataFacts dataFacts = DataFacts.NONE;
+    private volatile @Nullable Long detachedSinceNanos;
 
     /// Creates a manager with local settings. They override the `postgresql` section of the dynamic
     /// configuration, as the settings of a configuration file do.
@@ -122,6 +126,7 @@ public final class PostgresManager implements PostgresControl {
             Optional<Function<ClusterSettings, @Nullable ServerSettings>> effective,
             TimeSource time) {
         this.effective = effective.orElse(this::overDynamic);
+        this.time = time;
         local = settings;
         firstLocation = DataLocation.of(settings.dataDir);
         instance = new PostgresInstance(settings, runner, session);
@@ -130,6 +135,7 @@ public final class PostgresManager implements PostgresControl {
                         time,
                         memory,
                         () -> instance.data,
+                        this::detachment,
                         changes::notifyListeners,
                         this::maintainFiles);
         walDetector = new MissingWalDetector(time, changes);
@@ -159,6 +165,13 @@ public final class PostgresManager implements PostgresControl {
         PostgresInstance now = instance;
         Sql.Target target = now.local().replicating(kind);
         return memory.bootstrapping ? TemporaryLogin.open(now, target) : Sql.open(target);
+    }
+
+    /// Returns why the data directory is not the server's; null if it is.
+    private @Nullable String detachment() {
+        Postmaster postmaster = instance.postmaster;
+        var _ = postmaster.find();
+        return postmaster.fault();
     }
 
     /// Periodic file maintenance. Runs on the thread of the storage probe.
@@ -199,7 +212,7 @@ public final class PostgresManager implements PostgresControl {
                             + settings.dataDir
                             + " while the agent is running");
         }
-        instance = new PostgresInstance(settings, runner, session);
+        instance = instance.with(settings);
     }
 
     /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
@@ -209,11 +222,15 @@ public final class PostgresManager implements PostgresControl {
     }
 
     /// Checks whether PostgreSQL can run on this host. Detects missing binaries, data of another
-    /// major version, running as root and a data directory that is not writable.
+    /// major version, running as root and a data directory that is not writable. None of these
+    /// prevents taking over a server that an earlier agent has left running.
     ///
     /// @return null if it can run, otherwise the problem and its remedy
     public @Nullable String problem() throws InterruptedException {
         PostgresInstance now = instance;
+        if (ServerRecord.isRunning(now.data.root())) {
+            return null;
+        }
         String obstacle = now.obstacle();
         if (obstacle == null) {
             obstacle = now.unwritable();
@@ -245,7 +262,9 @@ public final class PostgresManager implements PostgresControl {
                 new DataFacts(
                         location(now),
                         look.history(now, seen),
-                        interrupted(now),
+                        now.postmaster.fault() == null
+                                ? interrupted(now)
+                                : DataFacts.Interrupted.NOTHING,
                         RecoverySettings.readsArchive(now.settings, memory.cluster),
                         promotions,
                         promotions.isKnown()
@@ -292,7 +311,16 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public @Nullable StorageFault storageFault() {
-        return storage.fault();
+        StorageFault disk = storage.fault();
+        String detached = instance.postmaster.fault();
+        if (detached == null) {
+            detachedSinceNanos = null;
+            return disk;
+        }
+        long now = time.nanos();
+        long since = Objects.requireNonNullElse(detachedSinceNanos, now);
+        detachedSinceNanos = since;
+        return new StorageFault(detached, true, Duration.ofNanos(now - since), true);
     }
 
     @Override
@@ -334,7 +362,13 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
-        configuration.join(now);
+        String detached = memory.filling ? null : detachment();
+        if (detached == null) {
+            configuration.join(now);
+        } else if (!(order instanceof PostgresOrder.Configure)) {
+            // Configure only stores the settings while the server is not known to be ready.
+            return new OrderResult.Failed(detached);
+        }
         return switch (order) {
             case PostgresOrder.Configure(ClusterSettings cluster) -> {
                 ServerSettings wanted = effective.apply(cluster);
@@ -410,9 +444,9 @@ public final class PostgresManager implements PostgresControl {
         synchronized (memory.fences) {
             memory.fences.incrementAndGet();
         }
-        Postmaster.Running running = now.postmaster.find();
+        OsProcess running = now.postmaster.process();
         if (running != null) {
-            memory.stops(running.process());
+            memory.stops(running);
         }
         Duration remaining = by.remaining();
         boolean certain =

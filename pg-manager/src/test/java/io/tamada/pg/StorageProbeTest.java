@@ -39,7 +39,12 @@ class StorageProbeTest {
 
     private static StorageProbe probe(DataDirectory data, Runnable changed) {
         return new StorageProbe(
-                TestServer.TIME, new ServerRuntimeState(), () -> data, changed, () -> {});
+                TestServer.TIME,
+                new ServerRuntimeState(),
+                () -> data,
+                () -> null,
+                changed,
+                () -> {});
     }
 
     @Test

@@ -153,7 +153,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     public Path data() {
-        return folder.resolve(name.value());
+        return Path.of(String.valueOf(section.get("data_dir")));
     }
 
     public Upstream upstream() {

@@ -4,6 +4,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.model.StorageFault;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +49,16 @@ public final class ConnectionRules {
                         && (failure.cause() == Cause.OVERLOADED
                                 || failure.cause() == Cause.MONITORING_FAILS)
                         && failure.elapsed().compareTo(LASTING) < 0;
-        return passing ? null : failure;
+        // The storage fault explains why the agent cannot monitor a detached server.
+        return passing || StorageRules.detachment(seen) != null ? null : failure;
     }
 
-    /// @return null unless the server has been hung for too long
+    /// @return null unless the server is detached or has been hung for too long
     static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        StorageFault detachment = StorageRules.detachment(d.seen);
+        if (detachment != null) {
+            return StorageRules.stopDetached(d, detachment.problem());
+        }
         if (d.paused() || !isHung(d)) {
             return null;
         }

@@ -22,6 +22,12 @@ final class StorageRules {
         return fault != null && fault.isCertain(d.ttl()) ? fault : null;
     }
 
+    /// Returns null while the data directory is that of the server.
+    static @Nullable StorageFault detachment(Observation seen) {
+        StorageFault fault = seen.storage();
+        return fault != null && fault.detached() ? fault : null;
+    }
+
     /// Hands over as soon as another member can take over. Until then the leader keeps running,
     /// because its storage may still serve reads and some writes.
     ///
@@ -54,6 +60,20 @@ final class StorageRules {
                 yield null;
             }
         };
+    }
+
+    /// Stops a server that cannot be managed through its data directory. It could neither follow a
+    /// new leader nor be promoted, but would still confirm synchronous commits.
+    ///
+    /// @return null for the leader, which hands over instead
+    static @Nullable Decision stopDetached(DecisionContext d, String problem) {
+        if (d.paused() || d.seen.lease() != null) {
+            return null;
+        }
+        d.memory.rewind = new RewindState.Check();
+        return d.seen.postgres().mayAcceptWrites()
+                ? d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE))
+                : d.begin(Rule.HAND_OVER_STORAGE, LeaderRules.STOP_IMMEDIATELY, problem);
     }
 
     /// Keeps a stopped server down until its storage accepts writes again, because every start

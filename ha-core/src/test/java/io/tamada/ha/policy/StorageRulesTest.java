@@ -5,6 +5,8 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
@@ -15,6 +17,9 @@ class StorageRulesTest {
 
     private static final StorageFault FULL =
             new StorageFault("the disk is full", true, Duration.ofSeconds(1));
+
+    private static final StorageFault DETACHED =
+            new StorageFault("the directory is not the server's", true, Duration.ZERO, true);
 
     private static final Stop STOP =
             new Stop(Stop.Mode.FAST, false, Duration.ofSeconds(5), Stop.Reason.DEMOTION);
@@ -39,6 +44,36 @@ class StorageRulesTest {
                 .peer("b", standbyAt(1000).watchdogFailed())
                 .turn()
                 .ends(Rule.LEADS);
+    }
+
+    private static Given detached(Given given, boolean primary) {
+        return given.postgres(new LocalPostgres.Unresponsive(null, primary, Duration.ZERO, "lost"))
+                .connectionsFail(Cause.MONITORING_FAILS, Duration.ofHours(1))
+                .storage(DETACHED);
+    }
+
+    @Test
+    void a_detached_primary_hands_over_or_else_keeps_serving_under_its_guard() {
+        detached(given().iLead(), true)
+                .peer("b", standbyAt(1000))
+                .turn()
+                .begins(Rule.HAND_OVER_STORAGE, STOP);
+        detached(given().iLead(), true).turn().holds(Rule.UNRESPONSIVE).passes(Rule.GUARD);
+    }
+
+    @Test
+    void a_detached_server_without_the_lease_is_stopped_except_in_pause() {
+        detached(given(), false).turn().ends(Rule.HAND_OVER_STORAGE);
+        detached(given().nobodyLeads(), false).turn().ends(Rule.HAND_OVER_STORAGE);
+        detached(given().nobodyLeads(), true).turn().passes(Rule.FENCE_WITHOUT_LEASE);
+        detached(given().paused(), false).turn().holds(Rule.NOT_READY_TO_FOLLOW);
+    }
+
+    @Test
+    void a_detached_server_has_one_alarm() {
+        Observation seen = detached(given().iLead(), true).observation();
+        assertThat(Alarm.ofStorage(seen)).isEqualTo(DETACHED.problem());
+        assertThat(ConnectionRules.alarm(seen)).isNull();
     }
 
     @Test

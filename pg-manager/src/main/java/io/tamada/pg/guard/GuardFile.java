@@ -1,17 +1,14 @@
 package io.tamada.pg.guard;
 
+import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -19,11 +16,10 @@ import java.util.Optional;
 /// writes.
 ///
 /// It holds two fixed-width records with checksums, written alternately. A reader therefore always
-/// finds a complete record, and no write can fail for lack of space. The file is in shared memory,
-/// not on a disk that may hang, and outlives the agent. Only one writer is allowed at a time.
+/// finds a complete record, and no write can fail for lack of space. The file outlives the agent.
+/// Only one writer is allowed at a time.
 final class GuardFile {
 
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int WIDTH = 128;
     private static final int SUMMED = 99;
 
@@ -93,28 +89,6 @@ final class GuardFile {
         this.last = read().orElse(Published.NOTHING);
     }
 
-    /// Returns the file for a data directory. Every agent that manages the directory uses the same
-    /// file.
-    static Path of(Path dataDirectory) {
-        Path directory =
-                Files.isWritable(SHARED_MEMORY)
-                        ? SHARED_MEMORY
-                        : Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
-        return directory.resolve(
-                "tamada-lease-" + digest(dataDirectory.toAbsolutePath().toString()));
-    }
-
-    private static String digest(String text) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /// Opens the file, or creates a disarmed one. Deadlines published by an earlier agent stay in
     /// effect.
     ///
@@ -127,11 +101,7 @@ final class GuardFile {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
         } catch (FileAlreadyExistsException e) {
-            boolean ours =
-                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
-                            && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)
-                                    .equals(Files.getOwner(Path.of("/proc/self")));
-            if (!ours) {
+            if (!RuntimeFiles.isOwn(path)) {
                 throw new IOException(
                         path + " is owned by another user or is not a regular file", e);
             }
@@ -149,6 +119,14 @@ final class GuardFile {
             file.close();
             throw e;
         }
+    }
+
+    /// Creates the file again with the same state, after it was deleted.
+    synchronized GuardFile recreated() throws IOException {
+        GuardFile next = open(path);
+        next.write(last);
+        close(false);
+        return next;
     }
 
     Path path() {

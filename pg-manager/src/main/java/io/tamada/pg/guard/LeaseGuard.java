@@ -4,6 +4,7 @@ import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,9 +83,12 @@ public final class LeaseGuard implements Watchdog {
     }
 
     private synchronized void open() {
-        Path path = GuardFile.of(dataDirectory);
+        Path path = RuntimeFiles.lease(dataDirectory);
         try {
-            if (mode != Mode.OFF) {
+            GuardFile known = file;
+            if (known != null) {
+                file = Files.exists(known.path()) ? known : known.recreated();
+            } else if (mode != Mode.OFF) {
                 GuardFile opened = GuardFile.open(path);
                 armed = opened.last().armed();
                 file = opened;
@@ -108,8 +112,8 @@ public final class LeaseGuard implements Watchdog {
             if (now != null && now.isAlive()) {
                 return true;
             }
-            if (file == null && !closed) {
-                // An earlier attempt failed, for example for lack of space.
+            if (!closed) {
+                // An earlier attempt may have failed, or the file may have been deleted since.
                 open();
             }
             GuardFile published = file;

@@ -78,8 +78,12 @@ public final class HealthWatch {
             connections.forget();
             return null;
         }
-        connections.check(
-                now, server.process(), memory.cluster, unresponsive || now.sql.usesWalSender());
+        if (server.fault() == null) {
+            connections.check(
+                    now, server.process(), memory.cluster, unresponsive || now.sql.usesWalSender());
+        } else {
+            connections.forget();
+        }
         ServerHealth.ConnectionFailure failure = connections.failure();
         return failure == null && seen instanceof LocalPostgres.Unresponsive u
                 ? new ServerHealth.ConnectionFailure(

@@ -19,6 +19,7 @@ import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,14 +71,7 @@ public final class ServerStateProbe {
             walDetector.reset();
             return new LocalPostgres.NoData(null);
         }
-        Postmaster.Running running = instance.postmaster.find();
-        if (running == null && memory.lastSeenLives()) {
-            // The server has just started or is about to exit: it removes its PID file first.
-            running = instance.postmaster.find();
-            if (running == null) {
-                return stopping(instance, within);
-            }
-        }
+        Postmaster.Running running = instance.postmaster.search();
         if (running == null) {
             return down(instance, within);
         }
@@ -91,6 +85,11 @@ public final class ServerStateProbe {
     private LocalPostgres look(
             PostgresInstance instance, Postmaster.Running running, Deadline within)
             throws InterruptedException {
+        if (running.fault() != null) {
+            // The files at the path may be those of another server.
+            DataDirectory own = new DataDirectory(running.process().directory());
+            return unseen(memory.wasPrimary || !own.hasStandbySignal(), running.fault());
+        }
         return switch (running.file().status()) {
             case "stopping" -> stopping(instance, within);
             case "starting", "standby" -> starting(instance, within);
@@ -141,11 +140,15 @@ public final class ServerStateProbe {
         boolean crashed = memory.hasCrashed();
         instance.sql.drop();
         walDetector.reset();
-        if (memory.mayHaveOrphans) {
-            memory.mayHaveOrphans = !instance.postmaster.killOrphans();
+        if (instance.postmaster.hasOrphans() && !instance.postmaster.killOrphans()) {
+            return unseen(true, "the postmaster has exited, but its children cannot be killed");
         }
         memory.startingSinceNanos = null;
         memory.unresponsiveSinceNanos = null;
+        String fault = instance.postmaster.fault();
+        if (fault != null) {
+            return new LocalPostgres.NoData(fault);
+        }
         try {
             if (!instance.data.hasData() || instance.intents.kind().fills()) {
                 return new LocalPostgres.NoData(DataReplacement.obstacle(instance));
@@ -220,17 +223,24 @@ public final class ServerStateProbe {
         if (instance.postmaster.find() == null) {
             return down(instance, within);
         }
+        Duration elapsed = unresponsiveFor();
+        return new LocalPostgres.Unresponsive(
+                instance.control.read(within.remaining()), wasPrimary(instance), elapsed, problem);
+    }
+
+    /// Processes are running, but the data directory does not show their state.
+    private LocalPostgres unseen(boolean wasPrimary, String problem) {
+        return new LocalPostgres.Unresponsive(null, wasPrimary, unresponsiveFor(), problem);
+    }
+
+    private Duration unresponsiveFor() {
         long now = time.nanos();
         Long since = memory.unresponsiveSinceNanos;
         if (since == null) {
             since = now;
             memory.unresponsiveSinceNanos = since;
         }
-        return new LocalPostgres.Unresponsive(
-                instance.control.read(within.remaining()),
-                wasPrimary(instance),
-                Duration.ofNanos(now - since),
-                problem);
+        return Duration.ofNanos(now - since);
     }
 
     private LocalPostgres primary(PostgresInstance instance, SqlProbe.Facts facts) {

@@ -20,6 +20,20 @@ public record OsProcess(long pid, long startTicks) {
 
     private static final Path PROC = Path.of("/proc");
     private static final Duration POLL = Duration.ofMillis(10);
+    private static final String BOOT_ID = readBootId();
+
+    /// Unique per host and boot; empty if the kernel does not provide it.
+    public static String bootId() {
+        return BOOT_ID;
+    }
+
+    private static String readBootId() {
+        try {
+            return Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
 
     /// Returns the live process with this PID; null if there is none. A zombie is not live. Neither
     /// is a killed process in uninterruptible disk wait, because it will never run again.
@@ -43,8 +57,46 @@ public record OsProcess(long pid, long startTicks) {
                 .orElse(null);
     }
 
+    /// A process whose state cannot be read, for example because the agent has no free file
+    /// descriptor, has not exited.
     public boolean isAlive() {
-        return equals(of(pid));
+        Stat stat = Stat.read(pid);
+        return stat != null
+                ? !stat.dead() && stat.startTicks() == startTicks
+                : Files.exists(entry("stat")) || equals(of(pid));
+    }
+
+    /// Whether it still runs the program of the process that forked it.
+    boolean isFork() {
+        Stat stat = Stat.read(pid);
+        return stat != null && stat.forked();
+    }
+
+    /// Whether it was started as one of these executables.
+    boolean isOneOf(Collection<String> programs) {
+        Stat stat = Stat.read(pid);
+        return stat != null && stat.isOneOf(programs);
+    }
+
+    /// Returns null if the parent is not visible.
+    @Nullable OsProcess parent() {
+        Stat stat = Stat.read(pid);
+        return stat == null ? null : of(stat.parent());
+    }
+
+    /// Returns a path to its working directory, which works even if that has been renamed, deleted,
+    /// covered or unmounted.
+    public Path directory() {
+        return entry("cwd");
+    }
+
+    /// Returns a path to what an absolute path means to this process.
+    Path asSeen(Path absolute) {
+        return entry("root" + absolute);
+    }
+
+    private Path entry(String name) {
+        return PROC.resolve(Long.toString(pid)).resolve(name);
     }
 
     /// Whether the process is in interruptible sleep: not running, waiting for a disk or stopped.
@@ -109,35 +161,34 @@ public record OsProcess(long pid, long startTicks) {
         return result;
     }
 
-    /// Returns the visible live processes that were started as one of these executables and whose
-    /// working directory is `directory`.
-    public static List<OsProcess> workingIn(Path directory, Collection<String> programs) {
+    /// Returns the visible live processes that were started as one of these executables.
+    public static List<OsProcess> named(Collection<String> programs) {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : allPids()) {
             Stat stat = Stat.read(candidate);
             if (stat != null && !stat.dead() && stat.isOneOf(programs)) {
-                Path cwd = workingDirectory(candidate);
-                if (cwd != null && cwd.equals(directory)) {
-                    result.add(new OsProcess(candidate, stat.startTicks()));
-                }
+                result.add(new OsProcess(candidate, stat.startTicks()));
             }
         }
         return result;
     }
 
+    /// Returns the visible live processes that were started as one of these executables and whose
+    /// working directory is the one that `directory` leads to.
+    public static List<OsProcess> workingIn(Path directory, Collection<String> programs) {
+        FileId id = FileId.of(directory);
+        return id == null
+                ? List.of()
+                : named(programs).stream()
+                        .filter(p -> id.equals(FileId.of(p.directory())))
+                        .toList();
+    }
+
     /// Returns the visible live processes of an executable that have one of these arguments.
     public static List<OsProcess> withArgument(String programName, List<String> arguments) {
-        List<OsProcess> result = new ArrayList<>();
-        for (long candidate : allPids()) {
-            Stat stat = Stat.read(candidate);
-            if (stat != null
-                    && !stat.dead()
-                    && stat.isOneOf(List.of(programName))
-                    && arguments(candidate).stream().anyMatch(arguments::contains)) {
-                result.add(new OsProcess(candidate, stat.startTicks()));
-            }
-        }
-        return result;
+        return named(List.of(programName)).stream()
+                .filter(process -> process.arguments().stream().anyMatch(arguments::contains))
+                .toList();
     }
 
     /// Whether a file name is that of one of these executables. Behind a wrapper script, as on
@@ -150,9 +201,9 @@ public record OsProcess(long pid, long startTicks) {
         return programs.stream().flatMap(name -> Stream.of(name, "." + name + "-wrapped"));
     }
 
-    private static List<String> arguments(long pid) {
+    List<String> arguments() {
         try {
-            Path file = PROC.resolve(Long.toString(pid)).resolve("cmdline");
+            Path file = entry("cmdline");
             return List.of(
                     new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\0", -1));
         } catch (IOException | SecurityException e) {
@@ -164,7 +215,7 @@ public record OsProcess(long pid, long startTicks) {
     /// cannot be read.
     public String title() {
         try {
-            Path file = PROC.resolve(Long.toString(pid)).resolve("cmdline");
+            Path file = entry("cmdline");
             return Files.readString(file, StandardCharsets.ISO_8859_1).replace('\0', ' ').strip();
         } catch (IOException | SecurityException e) {
             return "";
@@ -199,9 +250,18 @@ public record OsProcess(long pid, long startTicks) {
         return pids;
     }
 
-    private record Stat(String name, boolean dead, boolean sleeping, long parent, long startTicks) {
+    private record Stat(
+            String name,
+            boolean dead,
+            boolean sleeping,
+            boolean forked,
+            long parent,
+            long startTicks) {
 
         private static final long KILLED = 1L << 8;
+
+        /// `PF_FORKNOEXEC` in the kernel's `sched.h`.
+        private static final long FORKED = 0x40;
 
         /// The kernel truncates a process name to this length.
         static final int NAME_MAX = 15;
@@ -232,6 +292,7 @@ public record OsProcess(long pid, long startTicks) {
                         text.substring(open + 1, close),
                         dead,
                         rest[0].equals("S"),
+                        (Long.parseLong(rest[6]) & FORKED) != 0,
                         Long.parseLong(rest[1]),
                         Long.parseLong(rest[19]));
             } catch (IOException | RuntimeException e) {

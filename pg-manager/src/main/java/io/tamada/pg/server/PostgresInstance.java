@@ -44,6 +44,19 @@ public final class PostgresInstance {
 
     /// @param sql outlives a change of the settings
     public PostgresInstance(ServerSettings settings, CommandRunner runner, KeptSession sql) {
+        this(settings, runner, sql, null);
+    }
+
+    /// Returns the same server with other settings.
+    public PostgresInstance with(ServerSettings changed) {
+        return new PostgresInstance(changed, runner, sql, postmaster);
+    }
+
+    private PostgresInstance(
+            ServerSettings settings,
+            CommandRunner runner,
+            KeptSession sql,
+            @Nullable Postmaster earlier) {
         this.sql = sql;
         this.settings = settings;
         this.runner = runner;
@@ -51,7 +64,8 @@ public final class PostgresInstance {
         binaries = new Binaries(settings);
         trial = new ParameterTrial(binaries, runner);
         control = new ControlFile(data, binaries, runner);
-        postmaster = new Postmaster(data, binaries.name("postgres"));
+        postmaster = earlier != null ? earlier : new Postmaster(data, binaries.name("postgres"));
+        postmaster.addProgram(binaries.name("postgres"));
         files = new ConfigFiles(settings, data);
         intents = new IntentFile(data, settings.pgpass);
         autoConf = new AutoConf(data);
@@ -146,7 +160,7 @@ public final class PostgresInstance {
 
     /// Returns the running server's address. The configured one may be pending a restart.
     public ServerAddress localAddress(boolean overSocket) {
-        PostmasterFile file = PostmasterFile.read(data.root());
+        PostmasterFile file = postmaster.file();
         String port =
                 file == null || file.port() == 0
                         ? settings.listen.port()

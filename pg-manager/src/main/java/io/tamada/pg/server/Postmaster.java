@@ -1,6 +1,10 @@
 package io.tamada.pg.server;
 
+import io.tamada.pg.process.FileId;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.process.ServerIdentity;
+import io.tamada.pg.process.ServerRecord;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
@@ -8,28 +12,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the postmaster of a data directory by its PID file, verifies its identity, and stops it.
+/// Holds on to the server that was started or adopted until its last process has exited.
+///
+/// The data directory's path and the PID file are used only to adopt a server. Afterwards they are
+/// checked against it, and a difference is a [#fault].
 public final class Postmaster {
 
     private static final System.Logger LOG = System.getLogger(Postmaster.class.getName());
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration KILL_WAIT = Duration.ofSeconds(5);
 
-    private final DataDirectory data;
+    private final Path root;
+    private final Path recordFile;
 
-    /// The possible executable names. The configured name may be a script or a link.
-    private final Set<String> programs;
+    /// The possible executable names. A configured name may be a script or a link.
+    private final Set<String> programs = new CopyOnWriteArraySet<>(ServerIdentity.PROGRAMS);
 
-    private @Nullable OsProcess known;
+    /// Kept while any process is alive, and afterwards while the path leads elsewhere.
+    private volatile @Nullable ServerRecord held;
 
-    /// The last process started here. It runs briefly before its PID file exists.
-    private @Nullable OsProcess started;
+    /// The last valid PID file of the held server; null before the first.
+    private volatile @Nullable PostmasterFile lastFile;
+
+    /// The postmaster that the agent has last asked to exit.
+    private volatile @Nullable OsProcess leaving;
+
+    private volatile @Nullable String fault;
+    private @Nullable OsProcess launched;
+    private boolean recalled;
+    private boolean recordFailed;
 
     /// Starts a server process.
     public interface Launcher {
@@ -37,83 +58,256 @@ public final class Postmaster {
         @Nullable OsProcess launch() throws IOException;
     }
 
-    /// A running postmaster and the content of its PID file.
-    public record Running(OsProcess process, PostmasterFile file) {}
+    /// A running postmaster.
+    ///
+    /// @param file its PID file; only the PID and the status if it has none
+    /// @param fault why the data directory cannot be used to manage it; null if it can
+    public record Running(OsProcess process, PostmasterFile file, @Nullable String fault) {}
 
     public Postmaster(DataDirectory data, String programName) {
-        this.data = data;
-        programs = new HashSet<>(List.of(programName, "postgres", "postmaster"));
+        root = data.root();
+        recordFile = RuntimeFiles.server(root);
+        addProgram(programName);
     }
 
-    /// Returns the running postmaster; null if there is none.
+    /// A running server keeps the name that was configured when it started.
+    void addProgram(String name) {
+        programs.add(name);
+    }
+
+    // ---- observing
+
+    /// Returns the postmaster that is held, or else the one in the PID file; null if there is none.
     public synchronized @Nullable Running find() {
-        PostmasterFile file = PostmasterFile.read(data.root());
-        if (file == null || file.pid() < 0) {
-            known = null;
+        if (!recalled) {
+            recalled = true;
+            held = ServerRecord.recall(root, programs);
+        }
+        ServerRecord record = held;
+        if (record != null && record.server().postmaster().isAlive()) {
+            return observe(record.server());
+        }
+        if (record != null) {
+            release(record);
+        }
+        return adopt(namedBy(PostmasterFile.read(root)));
+    }
+
+    /// Like [#find], but also searches the process table. Only this shows that no postmaster runs.
+    public synchronized @Nullable Running search() {
+        Running running = find();
+        if (running != null) {
+            return running;
+        }
+        List<OsProcess> candidates = OsProcess.named(programs);
+        ServerIdentity displaced = ServerIdentity.displacedFrom(root, candidates);
+        if (displaced != null) {
+            return observe(displaced);
+        }
+        FileId directory = FileId.of(root);
+        return adopt(
+                candidates.stream()
+                        .filter(p ->
+                                directory != null && directory.equals(FileId.of(p.directory())))
+                        .filter(ServerIdentity::isPostmaster)
+                        .findFirst()
+                        .orElse(null));
+    }
+
+    /// Returns the postmaster without disk access, if one is held; null if none runs.
+    public @Nullable OsProcess process() {
+        ServerRecord record = held;
+        if (record != null && record.server().postmaster().isAlive()) {
+            return record.server().postmaster();
+        }
+        Running running = search();
+        return running == null ? null : running.process();
+    }
+
+    /// Returns why nothing may be started, written or deleted in the data directory, as of the last
+    /// [#find]; null if there is no such reason.
+    public @Nullable String fault() {
+        return fault;
+    }
+
+    /// Returns the PID file with the server's address. It is never that of another server.
+    @Nullable PostmasterFile file() {
+        PostmasterFile file = PostmasterFile.read(root);
+        ServerRecord record = held;
+        return record == null || names(file, record.server().postmaster()) ? file : lastFile;
+    }
+
+    /// After the path has been redirected, a server there is adopted only if someone started it on
+    /// this path. Any other belongs to another cluster.
+    private @Nullable Running adopt(@Nullable OsProcess process) {
+        ServerRecord earlier = held;
+        if (process == null
+                || (earlier != null
+                        && earlier.detached()
+                        && !(ServerIdentity.wasStartedOn(process, root)
+                                && earlier.server().processes(programs).isEmpty()))) {
             return null;
         }
-        OsProcess process = known;
-        if (process != null && process.pid() == file.pid() && process.isAlive()) {
-            return new Running(process, file);
-        }
-        process = OsProcess.of(file.pid());
-        if (process == null || !isServer(process.pid(), file)) {
-            known = null;
-            return null;
-        }
-        known = process;
-        return new Running(process, file);
+        ServerIdentity server = ServerIdentity.of(process, root);
+        return server == null ? null : observe(server);
     }
 
-    /// Starts the server. A concurrent search for orphans does not mistake it for one.
-    ///
-    /// @return null if it has already exited
-    public synchronized @Nullable OsProcess launch(Launcher launcher) throws IOException {
-        started = launcher.launch();
-        known = started;
-        return started;
+    private Running observe(ServerIdentity known) {
+        ServerIdentity server = known.isAt(root) ? known : known.followedTo(root);
+        hold(new ServerRecord(Objects.requireNonNullElse(server, known), server == null));
+        Running running =
+                server != null
+                        ? withFile(server.postmaster())
+                        : withoutFile(
+                                known.postmaster(),
+                                "",
+                                "data directory "
+                                        + root
+                                        + " is no longer that of the running PostgreSQL (PID "
+                                        + known.postmaster().pid()
+                                        + "); mount or move that directory back, or restore access to it");
+        fault = running.fault();
+        return running;
     }
 
-    /// Returns the environment that makes PostgreSQL ignore the PID in a stale PID file. That PID
-    /// may now belong to an unrelated process or a zombie. PostgreSQL still refuses to start while
-    /// the shared memory is in use.
-    public Map<String, String> ignoringStalePid() {
-        PostmasterFile file = PostmasterFile.read(data.root());
-        return file != null && find() == null && !isSingleUser()
-                ? Map.of("PG_GRANDPARENT_PID", Long.toString(Math.abs(file.pid())))
-                : Map.of();
-    }
-
-    /// Kills the children of a dead postmaster, which could still complete and acknowledge a
-    /// commit.
-    ///
-    /// @return true if none is left
-    public boolean killOrphans() {
-        List<OsProcess> orphans;
-        synchronized (this) {
-            OsProcess starting = started;
-            if ((starting != null && starting.isAlive()) || find() != null) {
-                return true;
+    private Running withFile(OsProcess process) {
+        PostmasterFile file = readFile();
+        if (!names(file, process)) {
+            if (!ServerIdentity.isPostmaster(process)) {
+                // It may be a script that runs the postmaster as its child.
+                Running child = adopt(namedBy(file));
+                boolean starts = process.equals(launched) && lastFile == null;
+                return child != null
+                        ? child
+                        : withoutFile(process, starts ? "starting" : "stopping", null);
             }
-            orphans = family();
+            // It may have written the file and started its children in the meantime.
+            file = readFile();
         }
-        orphans.forEach(process -> process.signal(Signal.KILL));
-        return awaitGone(orphans, KILL_WAIT);
+        if (file != null && names(file, process)) {
+            lastFile = file;
+            return new Running(process, file, null);
+        }
+        return withoutFile(
+                process,
+                "",
+                "postmaster.pid in "
+                        + root
+                        + " is missing, unreadable or not that of the running PostgreSQL (PID "
+                        + process.pid()
+                        + "); check the directory's permissions, and find what changed the file");
+    }
+
+    private static Running withoutFile(OsProcess process, String status, @Nullable String fault) {
+        return new Running(process, new PostmasterFile(process.pid(), 0, 0, "", "", status), fault);
+    }
+
+    private static boolean names(@Nullable PostmasterFile file, OsProcess process) {
+        return file != null && file.pid() == process.pid();
+    }
+
+    /// An error such as a lack of file descriptors says nothing about the server.
+    private @Nullable PostmasterFile readFile() {
+        try {
+            return PostmasterFile.load(root);
+        } catch (IOException e) {
+            return lastFile;
+        }
+    }
+
+    /// Forgets a server whose postmaster has exited, as far as that is safe. A directory that was
+    /// replaced after the server had stopped is the operator's choice, not a fault.
+    private void release(ServerRecord record) {
+        ServerIdentity server = record.server();
+        boolean orphans = !server.processes(programs).isEmpty();
+        boolean wasRunning =
+                orphans
+                        || record.detached()
+                        || server.postmaster().equals(leaving)
+                        // The lease guard has stopped it.
+                        || new ServerRecord(server, true).equals(ServerRecord.read(recordFile));
+        boolean detached = wasRunning && !server.isAt(root);
+        hold(orphans || detached ? new ServerRecord(server, detached) : null);
+        fault =
+                detached
+                        ? "data directory "
+                                + root
+                                + " is not the one on which PostgreSQL was running, so nothing is started or deleted there;"
+                                + " mount or move that directory back, or run tamadactl reinit;"
+                                + " to use the directory as it is, delete "
+                                + recordFile
+                                + " and restart the agent"
+                        : null;
+    }
+
+    /// Accepts whatever the path leads to now, because an operator wants its content replaced.
+    ///
+    /// @return null on success, otherwise the reason
+    synchronized @Nullable String acceptDirectory() {
+        ServerRecord record = find() == null ? held : null;
+        if (record == null || !record.detached()) {
+            return null;
+        }
+        if (!killOrphans() || !OsProcess.workingIn(root, programs).isEmpty()) {
+            return "a server is running on " + root + ": stop it before replacing its data";
+        }
+        hold(null);
+        fault = null;
+        return null;
+    }
+
+    private void hold(@Nullable ServerRecord next) {
+        ServerRecord before = held;
+        if (before == null
+                || next == null
+                || !before.server().postmaster().equals(next.server().postmaster())) {
+            lastFile = null;
+        }
+        held = next;
+        try {
+            if (next == null) {
+                Files.deleteIfExists(recordFile);
+            } else if (!next.equals(before)
+                    || (next.server().postmaster().isAlive()
+                            && !next.equals(ServerRecord.read(recordFile)))) {
+                next.write(recordFile);
+            }
+            recordFailed = false;
+        } catch (IOException e) {
+            if (!recordFailed) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Could not update {0}: {1}",
+                        recordFile,
+                        e.toString());
+            }
+            recordFailed = true;
+        }
+    }
+
+    // ---- the PID file of a server that is not held
+
+    /// Returns the postmaster that a PID file names; null if the file is stale or a copy.
+    private @Nullable OsProcess namedBy(@Nullable PostmasterFile file) {
+        OsProcess process = file == null || file.pid() < 0 ? null : OsProcess.of(file.pid());
+        return file != null && process != null && isServer(process, file) ? process : null;
     }
 
     /// True when the data is used by a server in single-user mode.
     boolean isSingleUser() {
-        PostmasterFile file = PostmasterFile.read(data.root());
-        return file != null
-                && file.pid() < 0
-                && OsProcess.of(-file.pid()) != null
-                && isServer(-file.pid(), file);
+        PostmasterFile file = fault == null ? PostmasterFile.read(root) : null;
+        OsProcess process = file == null || file.pid() > 0 ? null : OsProcess.of(-file.pid());
+        return file != null && process != null && isServer(process, file);
     }
 
-    private boolean isServer(long pid, PostmasterFile file) {
+    private boolean isServer(OsProcess process, PostmasterFile file) {
+        long pid = process.pid();
         ProcessHandle self = ProcessHandle.current();
         boolean family = pid == self.pid() || self.parent().map(p -> p.pid() == pid).orElse(false);
-        if (family || worksElsewhere(pid)) {
+        FileId directory = FileId.of(process.directory());
+        // The data may be a copy of another running server's directory, including its PID file.
+        boolean worksElsewhere = directory != null && !directory.equals(FileId.of(root));
+        if (family || worksElsewhere || ServerIdentity.isChild(process)) {
             return false;
         }
         Instant started = ProcessHandle.of(pid).flatMap(h -> h.info().startInstant()).orElse(null);
@@ -128,7 +322,7 @@ public final class Postmaster {
         if (!OsProcess.isOneOf(name, programs)) {
             return false;
         }
-        if (OsProcess.workingDirectory(pid) == null) {
+        if (directory == null) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Cannot read the working directory of process {0}: assuming that it"
@@ -138,77 +332,128 @@ public final class Postmaster {
         return true;
     }
 
-    /// The data may be a copy of another running server's directory, including its PID file.
-    private boolean worksElsewhere(long pid) {
-        Path directory = OsProcess.workingDirectory(pid);
-        try {
-            return directory != null && !Files.isSameFile(directory, data.root());
-        } catch (IOException e) {
-            return false;
-        }
+    /// Returns the environment that makes PostgreSQL ignore the PID in a stale PID file. That PID
+    /// may now belong to an unrelated process or a zombie. PostgreSQL still refuses to start while
+    /// the shared memory is in use.
+    public Map<String, String> ignoringStalePid() {
+        PostmasterFile file = PostmasterFile.read(root);
+        return file != null && find() == null && !isSingleUser()
+                ? Map.of("PG_GRANDPARENT_PID", Long.toString(Math.abs(file.pid())))
+                : Map.of();
     }
 
-    private Path real() {
-        try {
-            return data.root().toRealPath();
-        } catch (IOException e) {
-            return data.root();
+    // ---- starting and stopping
+
+    /// Starts the server and holds it at once, even while it is still a shell or a wrapper script.
+    ///
+    /// @return null if it has already exited
+    public synchronized @Nullable OsProcess launch(Launcher launcher) throws IOException {
+        if (find() != null || fault != null) {
+            throw new IOException(Objects.requireNonNullElse(fault, "a server is already running"));
         }
+        OsProcess process = launcher.launch();
+        launched = process;
+        if (process != null) {
+            ServerIdentity server = ServerIdentity.of(process, root);
+            server = server != null ? server : ServerIdentity.of(process, process.directory());
+            hold(server == null ? null : new ServerRecord(server, false));
+        }
+        return process;
     }
 
     public boolean signal(Signal signal) {
-        Running running = find();
-        return running != null && running.process().signal(signal);
+        OsProcess process = process();
+        return process != null && process.signal(signal);
     }
 
-    /// Returns all server processes of this data directory, including orphans of a killed
-    /// postmaster.
-    synchronized List<OsProcess> family() {
-        Set<OsProcess> all = new HashSet<>(OsProcess.workingIn(real(), programs));
-        OsProcess starting = started;
-        if (starting != null && starting.isAlive()) {
-            // It may still be the shell or a wrapper that is about to exec the server.
-            all.add(starting);
+    /// Asks a postmaster to shut down.
+    void shutDown(OsProcess process, Signal signal) {
+        if (process.isAlive()) {
+            leaving = process;
+            process.signal(signal);
         }
-        Running running = find();
-        if (running != null) {
-            all.add(running.process());
-            all.addAll(running.process().children());
-        }
-        return List.copyOf(all);
     }
 
-    /// Kills the server and its children.
+    /// Returns the processes of the held server, and all other server processes in its directory.
+    synchronized Set<OsProcess> family() {
+        var _ = find();
+        ServerRecord record = held;
+        Set<OsProcess> all = new HashSet<>();
+        if (record != null) {
+            all.addAll(record.server().processes(programs));
+        }
+        if (record == null || !record.detached()) {
+            all.addAll(OsProcess.workingIn(root, programs));
+        }
+        return all;
+    }
+
+    /// Whether children of a dead postmaster are left, which could still acknowledge a commit.
+    public boolean hasOrphans() {
+        return family().stream().anyMatch(process -> ServerIdentity.isOrphan(process, programs));
+    }
+
+    /// Kills what is left of the server, unless a postmaster is running.
     ///
-    /// @return true if all have exited
-    boolean kill() {
-        Running running = find();
-        if (running != null) {
-            // Suspend it first, so that it cannot fork.
-            running.process().signal(Signal.STOP);
-        }
-        List<OsProcess> all = family();
-        if (running != null) {
-            running.process().signal(Signal.KILL);
-        }
-        all.forEach(process -> process.signal(Signal.KILL));
-        return awaitGone(all, KILL_WAIT) && find() == null;
+    /// @return true if nothing is left
+    public boolean killOrphans() {
+        return killAll(this::remains);
     }
 
-    /// Requests an immediate shutdown, and kills the server after `timeout`.
+    private synchronized Set<OsProcess> remains() {
+        return search() != null ? Set.of() : family();
+    }
+
+    /// Waits for the processes that exit just after their postmaster, and kills any others.
     ///
-    /// @return true if it is certain that no process of this data directory is running
+    /// @return true if none is left
+    boolean awaitEnd(Duration atMost) {
+        Set<OsProcess> left = remains();
+        if (left.isEmpty()) {
+            return true;
+        }
+        boolean _ = awaitGone(left, atMost);
+        return killOrphans();
+    }
+
+    /// Requests an immediate shutdown, and kills the server after `timeout`. A server that is held
+    /// is stopped before any access to the disk, which may hang.
+    ///
+    /// @return true if it is certain that no process of the server is running
     public boolean fence(Duration timeout) {
-        List<OsProcess> all = family();
-        if (all.isEmpty()) {
-            return find() == null;
+        return endHeld(timeout) && (search() == null || endHeld(timeout)) && killAll(this::family);
+    }
+
+    private boolean endHeld(Duration timeout) {
+        ServerRecord record = held;
+        if (record == null) {
+            return true;
         }
-        signal(Signal.QUIT);
-        return (awaitGone(all, timeout) && family().isEmpty()) || kill();
+        ServerIdentity server = record.server();
+        if (server.postmaster().isAlive()) {
+            shutDown(server.postmaster(), Signal.QUIT);
+            boolean _ = awaitGone(server.processes(programs), timeout);
+            // Suspend it, so that it cannot fork.
+            server.postmaster().signal(Signal.STOP);
+        }
+        return killAll(() -> server.processes(programs));
+    }
+
+    /// Repeats the search until it finds nothing, because a process may fork before it is killed.
+    private static boolean killAll(Supplier<Set<OsProcess>> search) {
+        long end = System.nanoTime() + KILL_WAIT.toNanos();
+        for (Set<OsProcess> left = search.get(); !left.isEmpty(); left = search.get()) {
+            left.forEach(process -> process.signal(Signal.KILL));
+            long remaining = end - System.nanoTime();
+            if (remaining <= 0 || !awaitGone(left, Duration.ofNanos(remaining))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Ignores interrupts while waiting, because fencing must not be abandoned.
-    private static boolean awaitGone(List<OsProcess> processes, Duration atMost) {
+    private static boolean awaitGone(Collection<OsProcess> processes, Duration atMost) {
         long end = System.nanoTime() + atMost.toNanos();
         boolean interrupted = false;
         try {

@@ -1,7 +1,10 @@
 package io.tamada.pg.server;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +28,20 @@ public record PostmasterFile(
 
     public static @Nullable PostmasterFile read(Path dataDirectory) {
         try {
-            return parse(Files.readAllLines(dataDirectory.resolve("postmaster.pid")));
-        } catch (IOException | RuntimeException e) {
+            return load(dataDirectory);
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /// Returns null if the file is missing, inaccessible or contains no PID.
+    ///
+    /// @throws IOException if its content is unknown for another reason
+    static @Nullable PostmasterFile load(Path dataDirectory) throws IOException {
+        try {
+            byte[] content = Files.readAllBytes(dataDirectory.resolve("postmaster.pid"));
+            return parse(new String(content, StandardCharsets.UTF_8).lines().toList());
+        } catch (NoSuchFileException | AccessDeniedException e) {
             return null;
         }
     }

@@ -41,9 +41,6 @@ public final class ServerRuntimeState {
 
     public volatile boolean wasPrimary;
 
-    /// Sessions may have outlived their postmaster.
-    public volatile boolean mayHaveOrphans;
-
     public volatile @Nullable String lastFailure;
 
     /// The alarm after a demotion of the cluster that could not archive its last WAL; null for
@@ -115,7 +112,6 @@ public final class ServerRuntimeState {
     /// Called by every probe or task that finds the server running.
     public void seenUp(OsProcess server) {
         up = server;
-        mayHaveOrphans = true;
     }
 
     /// Records a planned stop, so that the exit is not treated as a crash.
@@ -127,12 +123,6 @@ public final class ServerRuntimeState {
     public boolean isLeaving() {
         OsProcess last = up;
         return last != null && last.equals(leaving);
-    }
-
-    /// Whether the server last seen running is still running.
-    public boolean lastSeenLives() {
-        OsProcess last = up;
-        return last != null && last.isAlive();
     }
 
     /// Forgets the previous server process, so that its exit is no longer reported as a crash.

@@ -33,6 +33,12 @@ public final class ServerStop {
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
 
+    /// The logging collector exits just after the postmaster.
+    private static final Duration LAST_PROCESSES = Duration.ofMillis(200);
+
+    private static final TaskResult NOT_STOPPED =
+            new TaskResult.Failed("could not stop PostgreSQL, even with SIGKILL", true);
+
     /// How long the disconnection of consumers is reported.
     private static final Duration NOTICE = Duration.ofMinutes(5);
 
@@ -78,14 +84,25 @@ public final class ServerStop {
         }
     }
 
+    /// Stops the server so that its data can be worked on. Fails if the data directory turns out
+    /// not to be that server's.
     public TaskResult stop(PostgresInstance instance, How how, TaskProgress progress)
             throws InterruptedException {
-        Postmaster.Running running = instance.postmaster.find();
+        TaskResult result = halt(instance, how, progress);
+        String fault = instance.postmaster.fault();
+        return result.succeeded() && fault != null ? new TaskResult.Failed(fault, true) : result;
+    }
+
+    /// Succeeds only when all processes of the server have exited.
+    TaskResult halt(PostgresInstance instance, How how, TaskProgress progress)
+            throws InterruptedException {
+        Postmaster.Running running = instance.postmaster.search();
+        if (running == null && instance.postmaster.isSingleUser()) {
+            return new TaskResult.Failed(
+                    "the data directory is in use by a server in single-user mode", true);
+        }
         if (running == null) {
-            return instance.postmaster.isSingleUser()
-                    ? new TaskResult.Failed(
-                            "the data directory is in use by a server in single-user mode", true)
-                    : TaskResult.success();
+            return instance.postmaster.killOrphans() ? TaskResult.success() : NOT_STOPPED;
         }
         boolean ready = instance.status(running.file()).equals("ready");
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
@@ -98,9 +115,9 @@ public final class ServerStop {
         progress.beforeStop();
         memory.stops(running.process());
         MemberRole role = memory.role;
-        boolean stopped = signalAndWait(instance, running.process(), how);
-        if (!stopped) {
-            return new TaskResult.Failed("could not stop PostgreSQL, even with SIGKILL", true);
+        if (!signalAndWait(instance, running.process(), how)
+                || !instance.postmaster.awaitEnd(LAST_PROCESSES)) {
+            return NOT_STOPPED;
         }
         if (role.isPrimary()) {
             memory.role = MemberRole.DEMOTED;
@@ -145,7 +162,7 @@ public final class ServerStop {
             throws InterruptedException {
         if (how.mode() == Mode.FAST) {
             ShutdownWatch watch = new ShutdownWatch(instance, time);
-            process.signal(Signal.INT);
+            instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
             String notice = watch.notice();
             memory.shutdownNotice =
@@ -160,7 +177,7 @@ public final class ServerStop {
                     "The fast shutdown timed out or is making no progress: switching to"
                             + " an immediate shutdown");
         }
-        process.signal(Signal.QUIT);
+        instance.postmaster.shutDown(process, Signal.QUIT);
         Duration limit = Objects.requireNonNullElse(how.timeout(), IMMEDIATE_WAIT);
         if (process.awaitExit(limit)) {
             return true;
@@ -169,7 +186,7 @@ public final class ServerStop {
                 System.Logger.Level.WARNING,
                 "PostgreSQL did not stop within {0}: killing it",
                 limit);
-        return instance.postmaster.kill();
+        return instance.postmaster.fence(Duration.ZERO);
     }
 
     /// Notifies listeners as soon as the shutdown checkpoint is on disk. The server keeps running

@@ -64,6 +64,13 @@ public final class Tasks {
             throws InterruptedException {
         long fence = memory.fences.get();
         memory.pendingCallback.set(null);
+        if (!(task instanceof PostgresTask.Stop || task instanceof PostgresTask.Reinitialize)) {
+            var _ = instance.postmaster.search();
+            String fault = instance.postmaster.fault();
+            if (fault != null) {
+                return new TaskResult.Failed(fault, true);
+            }
+        }
         return switch (task) {
             case PostgresTask.Initialize() -> bootstrap.initialize(instance, progress, fence);
             case PostgresTask.FinishBootstrap() -> bootstrap.finish(instance, progress);
@@ -80,12 +87,13 @@ public final class Tasks {
                             progress,
                             fence);
             case PostgresTask.Stop order -> {
-                TaskResult stopped = stop.stop(instance, ServerStop.How.of(order), progress);
+                TaskResult stopped = stop.halt(instance, ServerStop.How.of(order), progress);
                 if (stopped.succeeded() && memory.callbackRole == MemberRole.STANDBY_LEADER) {
                     memory.callbackRole = MemberRole.DEMOTED;
                 }
                 boolean demoted =
                         stopped.succeeded()
+                                && instance.postmaster.fault() == null
                                 && order.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER;
                 yield demoted ? archiveLastWal(instance, progress) : stopped;
             }
@@ -289,6 +297,9 @@ public final class Tasks {
             TaskProgress progress)
             throws InterruptedException {
         String refusal = cloning.refusal(instance, source, baseBackupOnly);
+        if (refusal == null) {
+            refusal = instance.postmaster.acceptDirectory();
+        }
         if (refusal != null) {
             return new TaskResult.Failed(refusal, true);
         }

@@ -1,5 +1,6 @@
 package io.tamada.pg.storage;
 
+import io.tamada.pg.process.OsProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,14 +15,7 @@ import java.util.stream.Stream;
 /// Identifies a data directory on a running host by values that no copy of it shares.
 public final class DataLocation {
 
-    private static final String BOOT_ID = readBootId();
-
     private DataLocation() {}
-
-    /// Unique per host and boot; empty if the kernel does not provide it.
-    static String bootId() {
-        return BOOT_ID;
-    }
 
     /// Returns identifiers of the directory itself and of its path in the nearest existing parent.
     /// The first survives a new container on the same volume, the second the removal of the
@@ -38,7 +32,7 @@ public final class DataLocation {
                 String place =
                         "%s %s %s %s"
                                 .formatted(
-                                        BOOT_ID,
+                                        OsProcess.bootId(),
                                         file.get("dev"),
                                         file.get("ino"),
                                         existing.relativize(root));
@@ -51,13 +45,5 @@ public final class DataLocation {
             }
         }
         return ids;
-    }
-
-    private static String readBootId() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-        } catch (IOException e) {
-            return "";
-        }
     }
 }

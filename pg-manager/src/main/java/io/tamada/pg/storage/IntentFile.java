@@ -1,12 +1,13 @@
 package io.tamada.pg.storage;
 
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.pg.rewind.RewindTraces;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class IntentFile {
         p.setProperty("version", intent.version());
         p.setProperty("timeline", Integer.toString(intent.timeline()));
         p.setProperty("inode", inode());
-        p.setProperty("boot", DataLocation.bootId());
+        p.setProperty("boot", OsProcess.bootId());
         intent.walDirectories().forEach(path -> p.setProperty("wal." + p.size(), path.toString()));
         intent.tablespaces()
                 .forEach(path -> p.setProperty("tablespace." + p.size(), path.toString()));
@@ -73,7 +74,7 @@ public final class IntentFile {
 
     public void delete() throws IOException {
         for (Path file : places) {
-            if (isOurs(file) && Files.deleteIfExists(file)) {
+            if (RuntimeFiles.isOwn(file) && Files.deleteIfExists(file)) {
                 AtomicFile.sync(file.resolveSibling("."));
             }
         }
@@ -83,7 +84,7 @@ public final class IntentFile {
     public @Nullable Intent read() {
         for (Path file : places) {
             try {
-                if (isOurs(file)) {
+                if (RuntimeFiles.isOwn(file)) {
                     return read(file);
                 }
             } catch (IOException | IllegalArgumentException e) {
@@ -103,13 +104,6 @@ public final class IntentFile {
         return intent == null ? Intent.Kind.NONE : intent.kind();
     }
 
-    /// The directory may be shared with other users, and their files authorize nothing.
-    private static boolean isOurs(Path file) throws IOException {
-        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                && Files.getAttribute(file, "unix:uid")
-                        .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-    }
-
     private @Nullable Intent read(Path file) throws IOException {
         Properties p = new Properties();
         p.load(new StringReader(Files.readString(file)));
@@ -123,7 +117,7 @@ public final class IntentFile {
                         Integer.parseInt(p.getProperty("timeline", "0")));
         String inode = p.getProperty("inode", "");
         boolean replaced = !inode.isEmpty() && !inode().isEmpty() && !inode.equals(inode());
-        boolean sameBoot = DataLocation.bootId().equals(p.getProperty("boot"));
+        boolean sameBoot = OsProcess.bootId().equals(p.getProperty("boot"));
         return !replaced && stillApplies(intent.kind(), Files.getLastModifiedTime(file), sameBoot)
                 ? intent
                 : null;

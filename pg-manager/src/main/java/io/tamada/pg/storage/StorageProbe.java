@@ -40,6 +40,7 @@ public final class StorageProbe implements AutoCloseable {
     private final TimeSource time;
     private final ServerRuntimeState memory;
     private final Supplier<DataDirectory> data;
+    private final Supplier<@Nullable String> detachment;
     private final Runnable changed;
     private final Runnable upkeep;
     private @Nullable Thread thread;
@@ -52,17 +53,20 @@ public final class StorageProbe implements AutoCloseable {
 
     private record Found(String problem, long sinceNanos) {}
 
+    /// @param detachment checks whether the directory is still the server's, and returns why not
     /// @param changed called when a fault appears or clears
     /// @param upkeep called periodically, for other disk work that may hang
     public StorageProbe(
             TimeSource time,
             ServerRuntimeState memory,
             Supplier<DataDirectory> data,
+            Supplier<@Nullable String> detachment,
             Runnable changed,
             Runnable upkeep) {
         this.time = time;
         this.memory = memory;
         this.data = data;
+        this.detachment = detachment;
         this.changed = changed;
         this.upkeep = upkeep;
     }
@@ -107,7 +111,8 @@ public final class StorageProbe implements AutoCloseable {
             while (true) {
                 long begun = time.nanos();
                 busySince = begun;
-                String problem = problem();
+                boolean detached = !memory.filling && detachment.get() != null;
+                String problem = detached ? null : problem();
                 busySince = null;
                 Found before = found;
                 if (problem == null) {
@@ -115,10 +120,12 @@ public final class StorageProbe implements AutoCloseable {
                 } else if (suspected) {
                     found = new Found(problem, before == null ? begun : before.sinceNanos());
                 }
-                if ((before == null) != (found == null)) {
+                if (detached || (before == null) != (found == null)) {
                     changed.run();
                 }
-                upkeep.run();
+                if (!detached) {
+                    upkeep.run();
+                }
                 suspected = problem != null;
                 Thread.sleep(suspected ? RETRY_DELAY : PAUSE);
             }

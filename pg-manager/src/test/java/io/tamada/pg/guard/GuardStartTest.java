@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.time.SystemTime;
+import io.tamada.pg.process.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class GuardStartTest {
     @BeforeEach
     void prepare() throws IOException {
         data = folder.resolve("data");
-        published = GuardFile.of(data);
+        published = RuntimeFiles.lease(data);
         program = Files.createDirectories(folder.resolve("libexec")).resolve("lease-guard");
         System.setProperty("tamada.home", folder.toString());
     }
