@@ -120,18 +120,14 @@ static bool read_file(int file, struct record *newest) {
     return found;
 }
 
-static bool is_same_file(int a, int b) {
-    struct stat first, second;
-    return fstat(a, &first) == 0 && fstat(b, &second) == 0 && first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
 // Reads the current record. Uses the open file if it was deleted, and the new one if it was replaced. An agent that had to create
 // a new file does not know the deadline in the old one, so that deadline stands until the new file has one.
 // Leaves *record unchanged if nothing can be read.
 static bool read_state(struct record *record) {
     int file = open(record_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    bool known = record_file >= 0 && read_file(record_file, record);
     struct record found;
-    if (file >= 0 && read_file(file, &found) && (found.armed || !record->armed || is_same_file(file, record_file))) {
+    if (file >= 0 && read_file(file, &found) && (found.armed || !record->armed)) {
         *record = found;
         if (record_file >= 0) {
             close(record_file);
@@ -142,7 +138,7 @@ static bool read_state(struct record *record) {
     if (file >= 0) {
         close(file);
     }
-    return record_file >= 0 && read_file(record_file, record);
+    return known;
 }
 
 // ---- waiting --------------------------------------------------------------------------------------------------------------

@@ -51,6 +51,8 @@ static struct server held;
 static struct server recorded;
 // Whether the held server was running when it was last due to be stopped.
 static bool was_fenced;
+// Whether the held server has no process left, so that no more orphans can appear.
+static bool has_ended = true;
 // What the path led to at the start of the current search.
 static struct directory at_path;
 
@@ -110,6 +112,11 @@ static bool is_called(const char *name, const char *program, size_t kept) {
     return strncmp(name, program, kept) == 0 || strncmp(name, wrapped, kept) == 0;
 }
 
+// The configured name may be a script that runs the real PostgreSQL executable.
+static bool is_server_name(const char *name, size_t kept) {
+    return is_called(name, program_name, kept) || is_called(name, "postgres", kept) || is_called(name, "postmaster", kept);
+}
+
 // The process is verified after its pidfd is opened, so PID reuse is harmless.
 static void send_signal(int pid, unsigned long long start, int signal) {
     int process = open_process(pid);
@@ -125,12 +132,7 @@ static void send_signal(int pid, unsigned long long start, int signal) {
     }
 }
 
-// The name that the process was started with may be that of a link.
-static bool was_started_as_program(const struct process *process) {
-    return is_called(process->name, program_name, NAME_KEPT);
-}
-
-// The configured name may be a script that runs the real PostgreSQL executable.
+// The process may have been started through a link, and its executable may have been renamed or deleted since.
 static bool runs_program(const struct process *process) {
     char link[64], target[PATH_MAX];
     snprintf(link, sizeof link, "/proc/%d/exe", process->pid);
@@ -145,8 +147,7 @@ static bool runs_program(const struct process *process) {
     if (deleted) {
         *deleted = 0; // still running after a package upgrade
     }
-    return is_called(name, program_name, sizeof target) || is_called(name, "postgres", sizeof target) ||
-            is_called(name, "postmaster", sizeof target) || was_started_as_program(process);
+    return is_server_name(name, sizeof target) || is_server_name(process->name, NAME_KEPT);
 }
 
 static bool has_server_parent(const struct process *process) {
@@ -274,6 +275,7 @@ static bool is_same_server(const struct server *a, const struct server *b) {
 
 static void hold(struct server server) {
     was_fenced = was_fenced && is_same_server(&server, &held);
+    has_ended = false;
     held = server;
 }
 
@@ -292,14 +294,27 @@ static void hold_recorded(void) {
     recorded = server;
 }
 
-// Tells the agent that the directory changed before the server stopped, so that it starts nothing there.
-static void record_detached(void) {
+// Whether the files in the data directory may have been replaced since the record was written. The agent checks this exactly.
+static bool has_newer_files(int record) {
+    char path[PATH_MAX + sizeof "/PG_VERSION"];
+    struct stat version, written;
+    snprintf(path, sizeof path, "%s/PG_VERSION", data_directory);
+    if (stat(path, &version) != 0 || fstat(record, &written) != 0) {
+        return false;
+    }
+    return version.st_ctim.tv_sec != written.st_mtim.tv_sec ? version.st_ctim.tv_sec > written.st_mtim.tv_sec
+                                                            : version.st_ctim.tv_nsec > written.st_mtim.tv_nsec;
+}
+
+// Tells the agent if the directory changed before the server stopped, so that it starts nothing there.
+static void record_stop(void) {
     struct server server;
     int file = open_record(O_RDWR | O_APPEND, &server);
     if (file < 0) {
         return;
     }
-    if (is_same_server(&server, &held) && !server.detached && write(file, "detached\n", 9) < 0) {
+    if (is_same_server(&server, &held) && !server.detached && (held.detached || has_newer_files(file)) &&
+            write(file, "detached\n", 9) < 0) {
         errno = 0;
     }
     close(file);
@@ -310,11 +325,10 @@ static void record_detached(void) {
 // Returns whether the path leads anywhere.
 static bool follow_path(void) {
     bool found = identify(data_directory, &at_path);
-    bool detached = (was_fenced || held.detached) && !(found && is_same(at_path, held.directory));
-    if (detached && !held.detached) {
-        record_detached();
+    held.detached = (was_fenced || held.detached) && !(found && is_same(at_path, held.directory));
+    if (was_fenced) {
+        record_stop();
     }
-    held.detached = detached;
     was_fenced = false;
     return found;
 }
@@ -328,13 +342,6 @@ static bool adopt(void) {
     return true;
 }
 
-void hold_server(void) {
-    hold_recorded();
-    if (!is_alive(held.pid, held.start) && (held.pid == 0 || signal_matching(is_orphan, 0, NULL) == 0) && follow_path()) {
-        adopt();
-    }
-}
-
 // Signals the held server without any access to its path.
 static int signal_held(int signal) {
     int count = 0;
@@ -344,19 +351,28 @@ static int signal_held(int signal) {
         count = 1 + signal_matching(is_child, signal, NULL);
         send_signal(held.pid, held.start, signal == SIGKILL ? SIGKILL : 0);
     }
-    if (held.pid != 0) {
+    if (!has_ended) {
         count += signal_matching(is_orphan, signal, NULL);
     }
-    was_fenced = was_fenced || count > 0;
+    has_ended = count == 0;
     return count;
+}
+
+void hold_server(void) {
+    hold_recorded();
+    if (!is_alive(held.pid, held.start) && signal_held(0) == 0 && follow_path()) {
+        adopt();
+    }
 }
 
 int signal_servers(int signal) {
     hold_recorded();
     int count = signal_held(signal);
-    if (count > 0 || !follow_path()) {
-        return count;
+    int others = count == 0 && follow_path() ? signal_matching(works_at_path, 0, NULL) : 0;
+    if (others > 0) {
+        count = adopt() ? signal_held(signal) : 0;
+        signal_matching(works_at_path, signal, NULL);
     }
-    count = adopt() ? signal_held(signal) : 0;
-    return count + signal_matching(works_at_path, signal, NULL);
+    was_fenced = count > 0;
+    return count + others;
 }

@@ -94,7 +94,16 @@ class DetachedServerTest extends ServerFixture {
 
     static Stream<Arguments> all() {
         return Arrays.stream(Detachment.values())
-                .flatMap(way -> Arrays.stream(Agent.values()).map(a -> Arguments.of(way, a)));
+                .flatMap(way ->
+                        Arrays.stream(Agent.values())
+                                .filter(agent -> isVisible(way, agent))
+                                .map(agent -> Arguments.of(way, agent)));
+    }
+
+    /// Only the record shows that the files in the same directory were replaced.
+    private static boolean isVisible(Detachment way, Agent agent) {
+        return way != Detachment.CONTENT_REPLACED_BY_A_COPY
+                || agent != Agent.RESTARTS_WITHOUT_ITS_FILES;
     }
 
     @Tag("full")

@@ -16,6 +16,8 @@ enum Detachment {
     REPLACED_BY_A_COPY("mv volume/data volume/old; cp -a volume/old volume/data", true),
     REPLACED_BY_A_STANDBY_COPY(
             "mv volume old; cp -a old volume; touch volume/data/standby.signal", true),
+    CONTENT_REPLACED_BY_A_COPY(
+            "cp -a volume/data copy; rm -rf volume/data/*; cp -a copy/. volume/data", true),
     REPLACED_BY_A_FILE("mv volume/data volume/old; touch volume/data", true),
     LINK_RETARGETED("cp -a volume copy; ln -sfn copy link", true),
     LINK_REMOVED("rm link", true),

@@ -9,6 +9,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.pg.process.Signal;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
@@ -195,6 +196,8 @@ class LeaseGuardTest {
     void aGuardThatIsKilledIsReplaced() throws Exception {
         agent.lead(LONG);
         ProcessHandle first = theGuard();
+        // As systemd-logind does when the user logs out.
+        Files.delete(RuntimeFiles.lease(server.data()));
         first.destroyForcibly();
         Eventually.await(
                 "another guard is on duty",
@@ -208,6 +211,21 @@ class LeaseGuardTest {
             takeover.assertFencedAfter(expiry);
         }
         awaitStopped();
+    }
+
+    @Test
+    void aDeadlineOutlastsTheLossOfItsFile() throws Exception {
+        ProcessHandle guard = theGuard();
+        agent.lead(SHORT);
+        Freezer.freeze(guard);
+        agent.kill();
+        Files.delete(RuntimeFiles.lease(server.data()));
+        agent = new GuardedAgent(server.data());
+        agent.standDown();
+
+        Freezer.thaw(guard);
+        awaitStopped();
+        Eventually.await("the old guard has ended", () -> !guard.isAlive());
     }
 
     @Test
