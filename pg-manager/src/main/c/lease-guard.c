@@ -242,6 +242,7 @@ static int watch(int64_t generation, int parent) {
         fprintf(stderr, "lease-guard: %s: could not read a valid state file\n", record_path);
         return 1;
     }
+    hold_recorded();
     if (!report_ready()) {
         return 1;
     }
@@ -253,6 +254,7 @@ static int watch(int64_t generation, int parent) {
         if (record.generation > generation) {
             return 0; // a newer guard has taken over
         }
+        hold_recorded();
         int64_t next = at + POLL_INTERVAL;
         if (record.armed && at >= record.ask_at) {
             next = fence(&record, at);
@@ -261,7 +263,7 @@ static int watch(int64_t generation, int parent) {
             }
         } else if (record.armed) {
             next = earlier(next, record.ask_at);
-            hold_server();
+            hold_unrecorded();
         } else if (!agent_is_there) {
             return 0;
         }

@@ -279,7 +279,7 @@ static void hold(struct server server) {
     held = server;
 }
 
-static void hold_recorded(void) {
+void hold_recorded(void) {
     struct server server;
     int file = open_record(O_RDONLY, &server);
     if (file < 0) {
@@ -358,15 +358,13 @@ static int signal_held(int signal) {
     return count;
 }
 
-void hold_server(void) {
-    hold_recorded();
+void hold_unrecorded(void) {
     if (!is_alive(held.pid, held.start) && signal_held(0) == 0 && follow_path()) {
         adopt();
     }
 }
 
 int signal_servers(int signal) {
-    hold_recorded();
     int count = signal_held(signal);
     int others = count == 0 && follow_path() ? signal_matching(works_at_path, 0, NULL) : 0;
     if (others > 0) {

@@ -6,8 +6,11 @@
 // state_file: the guard's state file, next to which the agent records the server
 void servers_of(const char *state_file, const char *directory, const char *program);
 
-// Takes hold of the server that the agent has recorded, or else of the one that runs in the data directory.
-void hold_server(void);
+// Takes hold of the server that the agent has recorded.
+void hold_recorded(void);
+
+// Takes hold of the server that runs in the data directory, unless another is held.
+void hold_unrecorded(void);
 
 // Sends a signal to every process of the server, or only counts them if the signal is 0.
 // Returns the number of processes.
