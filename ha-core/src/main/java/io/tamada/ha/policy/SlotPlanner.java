@@ -73,6 +73,12 @@ final class SlotPlanner {
     private static List<SlotDefinition.Matcher> ignored(DecisionContext d) {
         List<SlotDefinition.Matcher> ignored = new ArrayList<>(d.seen.settings().ignoreSlots());
         ignored.addAll(OF_CITUS);
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (server != null) {
+            HelperSlots.needed(server.slots(), d.seen.postgres() instanceof LocalPostgres.Standby)
+                    .forEach(name ->
+                            ignored.add(new SlotDefinition.Matcher(name, null, null, null)));
+        }
         return ignored;
     }
 
