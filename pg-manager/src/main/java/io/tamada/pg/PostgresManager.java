@@ -235,7 +235,7 @@ public final class PostgresManager implements PostgresControl {
         if (obstacle == null) {
             obstacle = now.unwritable();
         }
-        return obstacle != null || now.data.hasData() ? obstacle : now.data.foreignContent();
+        return obstacle != null ? obstacle : now.foreignContent();
     }
 
     /// Opens a superuser connection to the running server, for work outside the HA engine.

@@ -89,6 +89,16 @@ class DataReplacementTest {
     }
 
     @Test
+    void aRecordCoversTheFilesThatAMethodHasLeft() throws Exception {
+        start(Intent.Kind.CLONE);
+        file("volume/data/backup.manifest");
+        assertThat(DataReplacement.obstacle(site())).isNull();
+
+        site().intents.delete();
+        assertThat(DataReplacement.obstacle(site())).contains("backup.manifest");
+    }
+
+    @Test
     void aRecordDoesNotCoverDataOnWhichAServerHasRunSince() throws Exception {
         start(Intent.Kind.CLONE);
         file("volume/data/PG_VERSION");

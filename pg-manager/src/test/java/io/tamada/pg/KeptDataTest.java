@@ -74,6 +74,40 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
+    void aReinitMovesAsideWhatRemainsOfLostData() throws Exception {
+        Path wal = folder.resolve("wal");
+        TestServer primary = server("one");
+        TestServer standby =
+                server("two", Map.of("basebackup", List.of("no-sync", "waldir=" + wal)));
+        primary.bootstrap();
+        standby.succeed(new PostgresTask.Clone(primary.upstream(), false));
+        Detachment.run(standby.data(), "rm -r global/pg_control pg_wal; touch backup.manifest");
+        assertThat(standby.run(new PostgresTask.Clone(primary.upstream(), false)))
+                .isInstanceOf(TaskResult.Failed.class);
+
+        TaskResult result = standby.run(new PostgresTask.Reinitialize(primary.upstream(), false));
+
+        assertThat(result).isInstanceOf(TaskResult.Succeeded.class).asString().contains("wal.kept");
+        assertThat(folder.resolve("wal.kept/archive_status")).exists();
+        assertThat(folder.resolve("two.kept/backup.manifest")).exists();
+        assertThat(standby.data().resolve("pg_wal").toRealPath()).isEqualTo(wal.toRealPath());
+    }
+
+    @Test
+    void aReinitDoesNotMoveTheTablespaceOfARunningServer() throws IOException {
+        TestServer primary = server("one");
+        Path space = Files.createDirectory(folder.resolve("space"));
+        primary.bootstrap();
+        primary.sql("CREATE TABLESPACE s LOCATION '" + space + "'");
+
+        TaskResult result =
+                server("two").run(new PostgresTask.Reinitialize(primary.upstream(), false));
+
+        assertThat(((TaskResult.Failed) result).problem()).contains("in use by the server");
+        assertThat(space).isNotEmptyDirectory();
+    }
+
+    @Test
     void aBackupRestoredOverAnInterruptedCloneIsNotBootstrappedOver() throws IOException {
         TestServer primary = server("one");
         TestServer restored = server("two");

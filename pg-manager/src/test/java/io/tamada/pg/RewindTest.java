@@ -88,11 +88,24 @@ class RewindTest extends ServerFixture {
     }
 
     @Test
+    void aReadOnlyKeyDoesNotBreakIt() throws IOException {
+        var readOnly = PosixFilePermissions.fromString("r--------");
+        for (TestServer server : List.of(old, leader)) {
+            Path key = Files.writeString(server.data().resolve("server.key"), "key");
+            Files.setPosixFilePermissions(key, readOnly);
+        }
+        rewinds();
+        assertThat(Files.getPosixFilePermissions(old.data().resolve("server.key")))
+                .isEqualTo(readOnly);
+    }
+
+    @Test
     void halfRewoundDataIsNeverStarted() throws IOException {
         Path blocked = old.data().resolve("global/pg_filenode.map");
         Files.setPosixFilePermissions(blocked, PosixFilePermissions.fromString("r--------"));
         TaskResult result = old.run(new PostgresTask.Rewind(leader.upstream()));
         assertThat(((TaskResult.Failed) result).problem()).contains("pg_filenode.map");
+        assertThat(old.manager.problems()).anyMatch(alarm -> alarm.contains("pg_filenode.map"));
 
         old.restartAgent();
         old.stopped();

@@ -95,11 +95,15 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         return wal == null ? List.of() : List.of(wal);
     }
 
+    /// Returns the directories outside the data directory.
+    List<Path> outside() {
+        return Stream.concat(walDirectories().stream(), tablespaces.stream()).toList();
+    }
+
     /// Returns why `pg_basebackup` would reject a directory even after the data is deleted; null if
     /// all directories would be empty.
     public @Nullable String obstacle(Path root, Intent intent) throws IOException {
-        List<Path> outside = new ArrayList<>(walDirectories());
-        outside.addAll(tablespaces);
+        List<Path> outside = new ArrayList<>(outside());
         for (Path directory : Stream.concat(Stream.of(root), outside.stream()).toList()) {
             if (Files.exists(directory.resolve("lost+found"))) {
                 return directory

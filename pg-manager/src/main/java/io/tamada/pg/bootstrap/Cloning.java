@@ -42,7 +42,7 @@ public final class Cloning {
     }
 
     /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A
-    /// complete cluster is also replaced, as [PostgresTask.Clone] specifies, but the engine never
+    /// complete cluster is also replaced, as `PostgresTask.Clone` specifies, but the engine never
     /// requests that.
     public TaskResult clone(
             PostgresInstance instance,
@@ -72,8 +72,48 @@ public final class Cloning {
         }
     }
 
-    /// Replaces any PostgreSQL data in the directory, as requested by an operator or a setting.
-    public TaskResult replace(
+    /// Replaces any PostgreSQL data in the directory, as requested by an operator or a setting. If
+    /// the data is lost already, first moves aside whatever would block the copy.
+    public TaskResult reinitialize(
+            PostgresInstance instance,
+            Upstream source,
+            boolean baseBackupOnly,
+            TaskProgress progress)
+            throws InterruptedException {
+        List<Path> kept = List.of();
+        try {
+            if (!instance.data.hasData()) {
+                OrphanedProcesses.end(instance);
+                Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
+                kept =
+                        Leftovers.moveAside(
+                                instance,
+                                targets(instance, source, baseBackupOnly, intent),
+                                intent);
+            }
+        } catch (IOException e) {
+            return new TaskResult.Failed("could not make room for the copy: " + e, true);
+        }
+        TaskResult result = replace(instance, source, baseBackupOnly, progress);
+        return result.succeeded() && !kept.isEmpty()
+                ? new TaskResult.Succeeded("files that were in the way are kept in " + kept)
+                : result;
+    }
+
+    /// Returns the outside directories to which a base backup would write.
+    private static List<Path> targets(
+            PostgresInstance instance, Upstream source, boolean baseBackupOnly, Intent intent)
+            throws InterruptedException {
+        ServerAddress address = RecoverySettings.address(source, instance.settings);
+        for (ReplicaMethod method : methods(instance, source, baseBackupOnly)) {
+            if (address != null && method instanceof ReplicaMethod.BaseBackupMethod(var options)) {
+                return BackupLayout.of(instance, address, options, intent).outside();
+            }
+        }
+        return List.of();
+    }
+
+    private TaskResult replace(
             PostgresInstance instance,
             Upstream source,
             boolean baseBackupOnly,
@@ -116,9 +156,7 @@ public final class Cloning {
         if (obstacle == null) {
             obstacle = instance.unwritable();
         }
-        return obstacle == null && !instance.data.hasData()
-                ? instance.data.foreignContent()
-                : obstacle;
+        return obstacle != null ? obstacle : instance.foreignContent();
     }
 
     /// Runs the checks that are possible while the server is still running.
@@ -127,6 +165,10 @@ public final class Cloning {
     public @Nullable String refusal(
             PostgresInstance instance, Upstream source, boolean baseBackupOnly)
             throws InterruptedException {
+        if (instance.data.hasRemains() && !instance.data.hasData()) {
+            // What is in the way will be moved aside, and each method makes its own checks.
+            return null;
+        }
         String obstacle = obstacle(instance);
         List<ReplicaMethod> methods = methods(instance, source, baseBackupOnly);
         if (obstacle != null

@@ -32,7 +32,7 @@ public final class DataReplacement {
         if (instance.data.isEmpty()) {
             return null;
         }
-        String foreign = instance.data.hasData() ? null : instance.data.foreignContent();
+        String foreign = instance.foreignContent();
         if (foreign != null || instance.intents.kind().fills()) {
             return foreign;
         }

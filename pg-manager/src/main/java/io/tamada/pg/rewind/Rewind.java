@@ -115,8 +115,13 @@ public final class Rewind {
         }
         progress.detail("pg_rewind from " + address.urlForm());
         try (ToolLogin login =
-                ToolLogin.to(
-                        instance, address, instance.rewindRole(), instance.settings.database)) {
+                        ToolLogin.to(
+                                instance,
+                                address,
+                                instance.rewindRole(),
+                                instance.settings.database);
+                ReadOnlyFiles readOnly = new ReadOnlyFiles(instance, address)) {
+            readOnly.makeWritable();
             instance.intents.write(
                     Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
             CommandResult result = rewind(instance, source, login, archive);

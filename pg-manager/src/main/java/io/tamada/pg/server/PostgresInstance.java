@@ -124,6 +124,12 @@ public final class PostgresInstance {
                 : "cannot create data directory " + directory + ": " + parent + notOurs();
     }
 
+    /// Returns why the data directory's content forbids populating it; null if it is a cluster, has
+    /// only PostgreSQL's files, or was left by a recorded clone or bootstrap.
+    public @Nullable String foreignContent() {
+        return data.hasData() || intents.kind().fills() ? null : data.foreignContent();
+    }
+
     private static String notOurs() {
         return " is not writable for user "
                 + System.getProperty("user.name")

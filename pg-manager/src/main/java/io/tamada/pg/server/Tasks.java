@@ -19,6 +19,7 @@ import io.tamada.pg.slot.LogicalSlotCopy;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.slot.SlotWal;
 import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -106,13 +107,7 @@ public final class Tasks {
             }
             case PostgresTask.Rewind(Upstream source) -> {
                 TaskResult result = rewind.run(instance, source, progress);
-                memory.rewindFailure =
-                        result instanceof TaskResult.Failed(String problem, boolean retry) && retry
-                                ? "the data must be rewound, but "
-                                        + problem
-                                        + "; check that postgresql.authentication.rewind can log in to the "
-                                        + "leader, or reinitialize this member"
-                                : null;
+                memory.rewindFailure = rewindAlarm(instance, result);
                 yield result;
             }
             case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
@@ -121,6 +116,20 @@ public final class Tasks {
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
                     reinitialize(instance, source, baseBackupOnly, progress);
         };
+    }
+
+    private static @Nullable String rewindAlarm(PostgresInstance instance, TaskResult result) {
+        if (!(result instanceof TaskResult.Failed(String problem, boolean retry))) {
+            return null;
+        }
+        if (retry) {
+            return "the data must be rewound, but "
+                    + problem
+                    + "; check that postgresql.authentication.rewind can log in to the "
+                    + "leader, or reinitialize this member";
+        }
+        // The alarm for half-rewound data does not know the cause.
+        return instance.intents.kind() == Intent.Kind.REWIND ? problem : null;
     }
 
     private TaskResult archiveLastWal(PostgresInstance instance, TaskProgress progress)
@@ -313,7 +322,7 @@ public final class Tasks {
                                 true),
                         progress);
         return stopped.succeeded()
-                ? cloning.replace(instance, source, baseBackupOnly, progress)
+                ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
                 : stopped;
     }
 

@@ -26,8 +26,7 @@ public final class DataDirectory {
     private static final String UNFINISHED = "backup_manifest.tmp";
 
     /// The files that PostgreSQL and its tools create in a data directory. A directory with other
-    /// files and no cluster is never replaced, even on request, because `data_dir` is probably
-    /// wrong.
+    /// files and no cluster is not replaced, because `data_dir` may be wrong.
     private static final Set<String> OWN_NAMES =
             Set.of(
                     "base",
@@ -148,10 +147,10 @@ public final class DataDirectory {
         if (!Files.isDirectory(root)) {
             return root + " is not a directory: set postgresql.data_dir to another path";
         }
-        try (Stream<Path> entries = Files.list(root)) {
-            return entries.map(entry -> entry.getFileName().toString())
-                    .filter(name -> !isOwn(name))
+        try {
+            return foreignEntries().stream()
                     .findFirst()
+                    .map(Path::getFileName)
                     .map(name ->
                             root
                                     + " contains files that do not belong to PostgreSQL, such as "
@@ -165,6 +164,17 @@ public final class DataDirectory {
                     + e.getMessage()
                     + "): make the agent's user its owner";
         }
+    }
+
+    /// Returns the entries that neither PostgreSQL nor its tools create.
+    public List<Path> foreignEntries() throws IOException {
+        return entries(root).stream().filter(e -> !isOwn(e.getFileName().toString())).toList();
+    }
+
+    /// Whether at least a part of a cluster is there.
+    public boolean hasRemains() {
+        return Files.exists(file("PG_VERSION"))
+                || (Files.exists(file("base")) && Files.exists(file("global")));
     }
 
     private static boolean isOwn(String name) {

@@ -20,6 +20,8 @@ public final class DataRemoval {
     /// No new bootstrap starts once this many failed ones are kept.
     private static final int FAILED_MAX = 5;
 
+    private static final String FAILED = ".failed";
+
     private DataRemoval() {}
 
     /// Deletes the content. The directories themselves stay, because they may be mount points.
@@ -69,7 +71,7 @@ public final class DataRemoval {
 
     /// Returns why no further bootstrap may start; null if the limit has not been reached.
     public static @Nullable String tooManyFailures(DataDirectory data) {
-        Path last = failed(data.root(), FAILED_MAX);
+        Path last = numbered(data.root(), FAILED, FAILED_MAX);
         return Files.exists(last)
                 ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
                         .formatted(FAILED_MAX, last)
@@ -83,16 +85,16 @@ public final class DataRemoval {
         if (data.isEmpty()) {
             return;
         }
-        Path aside = Files.move(data.root(), freeName(data.root()));
+        Path aside = Files.move(data.root(), freeName(data.root(), FAILED));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Moved the data of the failed bootstrap to {0}",
                 aside);
         for (Path directory : intent.walDirectories()) {
-            moved.put(directory, moveEntries(directory, DataDirectory.entries(directory)));
+            moved.put(directory, moveEntries(directory, DataDirectory.entries(directory), FAILED));
         }
         for (Path location : intent.tablespaces()) {
-            moved.put(location, moveEntries(location, covered(location, intent)));
+            moved.put(location, moveEntries(location, covered(location, intent), FAILED));
         }
         for (Map.Entry<String, Path> link : links.entrySet()) {
             Path target = moved.get(link.getValue());
@@ -109,14 +111,26 @@ public final class DataRemoval {
         }
     }
 
+    /// Moves entries of a directory to `….kept`, `….kept.2` and so on, and returns that directory.
+    public static Path keep(Path directory, List<Path> entries) throws IOException {
+        Path aside = moveEntries(directory, entries, ".kept");
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Moved files of unknown origin from {0} to {1}",
+                directory,
+                aside);
+        return aside;
+    }
+
     /// @return where the entries are now
-    private static Path moveEntries(Path directory, List<Path> entries) throws IOException {
+    private static Path moveEntries(Path directory, List<Path> entries, String suffix)
+            throws IOException {
         if (entries.isEmpty()) {
             return directory;
         }
         Path aside =
                 Files.createDirectory(
-                        freeName(directory),
+                        freeName(directory, suffix),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
         for (Path entry : entries) {
@@ -125,16 +139,16 @@ public final class DataRemoval {
         return aside;
     }
 
-    private static Path freeName(Path directory) {
+    private static Path freeName(Path directory, String suffix) {
         int number = 1;
-        while (Files.exists(failed(directory, number), LinkOption.NOFOLLOW_LINKS)) {
+        while (Files.exists(numbered(directory, suffix, number), LinkOption.NOFOLLOW_LINKS)) {
             number++;
         }
-        return failed(directory, number);
+        return numbered(directory, suffix, number);
     }
 
-    private static Path failed(Path directory, int number) {
+    private static Path numbered(Path directory, String suffix, int number) {
         return directory.resolveSibling(
-                directory.getFileName() + ".failed" + (number == 1 ? "" : "." + number));
+                directory.getFileName() + suffix + (number == 1 ? "" : "." + number));
     }
 }

@@ -1,0 +1,111 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.pg.bootstrap.SourceCheck;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// Makes read-only files in the data directory, such as a TLS key, writable until it is closed.
+/// `pg_rewind` overwrites every file that the source also has, and leaves the data inconsistent if
+/// it cannot.
+final class ReadOnlyFiles implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(ReadOnlyFiles.class.getName());
+
+    /// Only the server creates files in these directories, and there may be millions.
+    private static final Set<String> SERVER_ONLY =
+            Set.of("base", "global", "pg_tblspc", "pg_wal", "pg_xlog");
+
+    private final PostgresInstance instance;
+    private final ServerAddress source;
+    private final Map<Path, Set<PosixFilePermission>> original = new HashMap<>();
+
+    ReadOnlyFiles(PostgresInstance instance, ServerAddress source) {
+        this.instance = instance;
+        this.source = source;
+    }
+
+    /// @throws IOException if a file that `pg_rewind` would overwrite stays read-only
+    void makeWritable() throws IOException {
+        for (Path entry : DataDirectory.entries(instance.data.root())) {
+            if (!SERVER_ONLY.contains(entry.getFileName().toString())) {
+                makeWritable(entry);
+            }
+        }
+    }
+
+    private void makeWritable(Path path) throws IOException {
+        if (Files.isSymbolicLink(path)) {
+            return;
+        }
+        if (!Files.isWritable(path)
+                && !allowWriting(path)
+                && Files.isRegularFile(path)
+                && sourceHas(path)) {
+            throw new IOException(
+                    path
+                            + " is not writable, and pg_rewind would overwrite it: move it out of"
+                            + " the data directory, or make the agent's user its owner");
+        }
+        if (Files.isDirectory(path)) {
+            for (Path entry : DataDirectory.entries(path)) {
+                makeWritable(entry);
+            }
+        }
+    }
+
+    private boolean allowWriting(Path path) {
+        try {
+            Set<PosixFilePermission> before = Files.getPosixFilePermissions(path);
+            Set<PosixFilePermission> wider = new HashSet<>(before);
+            wider.add(PosixFilePermission.OWNER_WRITE);
+            Files.setPosixFilePermissions(path, wider);
+            original.put(path, before);
+            return Files.isWritable(path);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private boolean sourceHas(Path file) throws IOException {
+        String name = instance.data.root().relativize(file).toString();
+        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
+            return Sql.one(
+                            connection,
+                            "SELECT size FROM pg_stat_file(" + Sql.literal(name) + ", true)")
+                    != null;
+        } catch (SQLException e) {
+            throw new IOException(
+                    "could not check whether the source has " + name + ": " + Sql.problem(e), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        original.forEach((path, permissions) -> {
+            try {
+                Files.setPosixFilePermissions(path, permissions);
+            } catch (NoSuchFileException _) {
+                // The source does not have it.
+            } catch (IOException e) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Could not make {0} read-only again: {1}",
+                        path,
+                        e.toString());
+            }
+        });
+    }
+}
