@@ -215,9 +215,10 @@ class LeaseGuardTest {
 
     @Test
     void aDeadlineOutlastsTheLossOfItsFile() throws Exception {
+        agent.lead(LONG);
         ProcessHandle guard = theGuard();
-        agent.lead(SHORT);
         Freezer.freeze(guard);
+        agent.lead(SHORT);
         agent.kill();
         Files.delete(RuntimeFiles.lease(server.data()));
         agent = new GuardedAgent(server.data());
