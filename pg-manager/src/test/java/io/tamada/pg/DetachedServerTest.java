@@ -138,9 +138,9 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aServerWithoutItsPidFileIsStoppedAndStartsAgain() throws Exception {
+    void aServerWithAnUnreadablePidFileIsStoppedAndStartsAgain() throws Exception {
         theServerIsStoppedAndThePathIsLeftAlone(
-                Detachment.PID_FILE_DELETED, Agent.RESTARTS_WITHOUT_ITS_FILES);
+                Detachment.INACCESSIBLE, Agent.RESTARTS_WITHOUT_ITS_FILES);
     }
 
     @Tag("full")

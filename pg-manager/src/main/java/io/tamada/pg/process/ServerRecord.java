@@ -31,10 +31,13 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
         return displaced != null ? new ServerRecord(displaced, true) : stored;
     }
 
-    /// Whether a server that an earlier agent managed on this path is still running.
+    /// Whether a server that an earlier agent managed on this path is still running. If the record
+    /// is lost, this is assumed of a server of this user whose directory has become unusable.
     public static boolean isRunning(Path dataDirectory) {
         ServerRecord record = recall(dataDirectory, ServerIdentity.PROGRAMS);
-        return record != null && !record.server.processes(ServerIdentity.PROGRAMS).isEmpty();
+        return (record != null && !record.server.processes(ServerIdentity.PROGRAMS).isEmpty())
+                || (!Files.isWritable(dataDirectory)
+                        && !OsProcess.workingIn(dataDirectory, ServerIdentity.PROGRAMS).isEmpty());
     }
 
     /// Whether the path leads to something other than the data of the recorded server.
