@@ -83,6 +83,14 @@ class DetachedServerTest extends ServerFixture {
         server.bootstrap();
         OsProcess postmaster = Objects.requireNonNull(OsProcess.of(server.postmasterPid()));
         var _ = server.primary();
+        // The WAL writer would panic if it had to open its segment after the directory is gone.
+        server.sql("SET synchronous_commit = off; CREATE TABLE public.t ()");
+        String written = server.sql("SELECT pg_current_wal_insert_lsn()");
+        TestServer.awaitTrue(
+                "the WAL writer",
+                () ->
+                        server.sql("SELECT pg_current_wal_flush_lsn() >= '" + written + "'")
+                                .equals("t"));
         processes.add(postmaster);
         processes.addAll(postmaster.children());
     }
