@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -196,6 +197,6 @@ class KubeObjectsTest {
                         ? Reply.of(list(5, object("a", 5, "x")))
                         : Reply.failure(504));
         assertThat(objects.list(soon())).isNull();
-        assertThat(objects.deleteAll(soon())).isInstanceOf(Edit.Result.Unknown.class);
+        assertThat(objects.delete(Set.of("a"), soon())).isInstanceOf(Edit.Result.Unknown.class);
     }
 }
