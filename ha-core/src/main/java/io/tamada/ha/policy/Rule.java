@@ -33,6 +33,9 @@ public enum Rule {
     RELEASE_BROKEN_DATA(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
             "released the leader key: pg_control cannot be read"),
+    STOP_DETACHED(
+            Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
+            "stopping PostgreSQL, which cannot be managed: %s"),
     STOP_FOREIGN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
             "stopping PostgreSQL: its system identifier %s does not match the cluster system identifier %s"),

@@ -73,7 +73,7 @@ final class StorageRules {
         d.memory.rewind = new RewindState.Check();
         return d.seen.postgres().mayAcceptWrites()
                 ? d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE))
-                : d.begin(Rule.HAND_OVER_STORAGE, LeaderRules.STOP_IMMEDIATELY, problem);
+                : d.begin(Rule.STOP_DETACHED, LeaderRules.STOP_IMMEDIATELY, problem);
     }
 
     /// Keeps a stopped server down until its storage accepts writes again, because every start

@@ -63,8 +63,8 @@ class StorageRulesTest {
 
     @Test
     void a_detached_server_without_the_lease_is_stopped_except_in_pause() {
-        detached(given(), false).turn().ends(Rule.HAND_OVER_STORAGE);
-        detached(given().nobodyLeads(), false).turn().ends(Rule.HAND_OVER_STORAGE);
+        detached(given(), false).turn().ends(Rule.STOP_DETACHED);
+        detached(given().nobodyLeads(), false).turn().ends(Rule.STOP_DETACHED);
         detached(given().nobodyLeads(), true).turn().passes(Rule.FENCE_WITHOUT_LEASE);
         detached(given().paused(), false).turn().holds(Rule.NOT_READY_TO_FOLLOW);
     }

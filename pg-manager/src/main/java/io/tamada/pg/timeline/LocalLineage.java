@@ -6,6 +6,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
@@ -117,10 +118,11 @@ public final class LocalLineage {
     /// the disk, so the probing thread does not call it.
     public void save(PostgresInstance instance) {
         Run known = run;
-        if (known == null
-                || known.equals(saved)
-                || known.lineage().timeline() == 1
-                || instance.postmaster.find() == null) {
+        if (known == null || known.equals(saved) || known.lineage().timeline() == 1) {
+            return;
+        }
+        Postmaster.Running running = instance.postmaster.find();
+        if (running == null || running.fault() != null) {
             return;
         }
         saved = known;
