@@ -5,7 +5,6 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
@@ -164,7 +163,9 @@ public final class PostgresManager implements PostgresControl {
     private Connection openSession(Sql.Replication kind) throws SQLException {
         PostgresInstance now = instance;
         Sql.Target target = now.local().replicating(kind);
-        return memory.bootstrapping ? TemporaryLogin.open(now, target) : Sql.open(target);
+        return memory.creation.isBootstrapping()
+                ? TemporaryLogin.open(now, target)
+                : Sql.open(target);
     }
 
     /// Returns why the data directory is not the server's; null if it is.
@@ -189,9 +190,7 @@ public final class PostgresManager implements PostgresControl {
     /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
     /// server started before the first [PostgresOrder.Configure] uses that configuration.
     public void expect(ClusterSettings cluster) {
-        if (!memory.configured) {
-            memory.cluster = cluster;
-        }
+        memory.ordered.expect(cluster);
     }
 
     /// Replaces the settings. The next [PostgresOrder.Configure] applies them to the configuration
@@ -218,7 +217,7 @@ public final class PostgresManager implements PostgresControl {
     /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
     /// changed. Use this after renewing certificates.
     public void readFilesAgain() {
-        memory.filesToRead = true;
+        memory.files.requestReload();
     }
 
     /// Checks whether PostgreSQL can run on this host. Detects missing binaries, data of another
@@ -251,8 +250,7 @@ public final class PostgresManager implements PostgresControl {
         LocalPostgres seen = target.checked(now, look.look(now, by));
         if (seen instanceof LocalPostgres.Primary
                 || (seen instanceof LocalPostgres.Standby s && s.isStreaming())) {
-            memory.notArchived = null;
-            memory.rewindFailure = null;
+            memory.taskProblems.backInService();
         }
         if (seen.running() != null) {
             tasks.seenReady(now);
@@ -265,7 +263,7 @@ public final class PostgresManager implements PostgresControl {
                         now.postmaster.fault() == null
                                 ? interrupted(now)
                                 : DataFacts.Interrupted.NOTHING,
-                        RecoverySettings.readsArchive(now.settings, memory.cluster),
+                        RecoverySettings.readsArchive(now.settings, memory.ordered.cluster()),
                         promotions,
                         promotions.isKnown()
                                 ? new HistoryFiles(now.data).newest(promotions.timeline())
@@ -330,20 +328,13 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
-        ServerRuntimeState.Notice notice = memory.shutdownNotice;
         return Stream.of(
-                        listOf(memory.notArchived),
-                        listOf(memory.rewindFailure),
-                        listOf(notice == null || notice.until().hasPassed() ? null : notice.text()),
+                        memory.taskProblems.current(),
                         checkpoint.problems(),
                         configuration.problems(),
                         callbacks.problems(instance.settings))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private static List<String> listOf(@Nullable String problem) {
-        return problem == null ? List.of() : List.of(problem);
     }
 
     /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic
@@ -362,7 +353,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
-        String detached = memory.filling ? null : detachment();
+        String detached = memory.creation.isFilling() ? null : detachment();
         if (detached == null) {
             configuration.join(now);
         } else if (!(order instanceof PostgresOrder.Configure)) {
@@ -441,12 +432,10 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public boolean fence(Deadline by) {
         PostgresInstance now = instance;
-        synchronized (memory.fences) {
-            memory.fences.incrementAndGet();
-        }
+        memory.fences.fence();
         OsProcess running = now.postmaster.process();
         if (running != null) {
-            memory.stops(running);
+            memory.run.stops(running);
         }
         Duration remaining = by.remaining();
         boolean certain =
@@ -458,14 +447,11 @@ public final class PostgresManager implements PostgresControl {
                         ? "Fenced PostgreSQL: no server process is running"
                         : "Could not confirm that PostgreSQL is fenced: server processes may "
                                 + "still be running");
-        if (running != null && memory.callbackRole != null) {
+        if (running != null && memory.callbacks.role() != null) {
             // The callback must remove client routing to this host, especially if a process
             // survived.
-            MemberRole role = memory.role;
-            callbacks.call(now.settings, Callbacks.Event.ON_STOP, role);
-            if (role.isPrimary()) {
-                memory.role = MemberRole.DEMOTED;
-            }
+            callbacks.call(now.settings, Callbacks.Event.ON_STOP, memory.role.current());
+            memory.role.stopped();
         }
         return certain;
     }

@@ -60,7 +60,7 @@ public final class Bootstrap {
     /// data is complete.
     public TaskResult initialize(PostgresInstance instance, TaskProgress progress, long fence)
             throws InterruptedException {
-        memory.created = null;
+        memory.creation.forgetCreated();
         Intent left = instance.intents.read();
         Intent resumed = left != null && left.kind() == Intent.Kind.RECOVERY ? left : null;
         String obstacle = obstacle(instance, resumed != null);
@@ -68,8 +68,7 @@ public final class Bootstrap {
             return new TaskResult.Failed(obstacle, false);
         }
         BootstrapSettings.Custom custom = instance.settings.bootstrap.custom();
-        memory.bootstrapping = true;
-        memory.created = resumed;
+        memory.creation.bootstrapBegins(resumed);
         String problem = resumed == null ? create(instance, custom, progress) : null;
         if (problem != null) {
             return new TaskResult.Failed(problem, true);
@@ -92,7 +91,7 @@ public final class Bootstrap {
             BootstrapSettings.@Nullable Custom custom,
             TaskProgress progress)
             throws InterruptedException {
-        memory.fill(true);
+        memory.creation.fillBegins();
         try {
             OrphanedProcesses.end(instance);
             Intent left = instance.intents.read();
@@ -107,7 +106,7 @@ public final class Bootstrap {
                     wal == null ? List.of() : List.of(wal),
                     List.of(),
                     "it is left over from an interrupted clone or bootstrap");
-            memory.created = replacement.intent();
+            memory.creation.hasCreated(replacement.intent());
             String problem =
                     custom == null
                             ? initdb(instance, progress)
@@ -119,7 +118,7 @@ public final class Bootstrap {
         } catch (IOException e) {
             return "could not initialize a new cluster: " + e;
         } finally {
-            memory.fill(false);
+            memory.creation.fillEnds();
         }
     }
 
@@ -242,9 +241,9 @@ public final class Bootstrap {
         } catch (IOException e) {
             return new TaskResult.Failed("could not run post_bootstrap: " + e, true);
         }
-        memory.bootstrapping = false;
-        memory.callbackRole = MemberRole.PRIMARY;
-        memory.role = MemberRole.PRIMARY;
+        memory.creation.bootstrapEnds();
+        memory.callbacks.reported(MemberRole.PRIMARY);
+        memory.role.assume(MemberRole.PRIMARY);
         saveBackups(instance);
         configuration.becomeOrdinary(instance);
         callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
@@ -290,7 +289,7 @@ public final class Bootstrap {
     /// Moves aside the data that this manager has just created. Never moves other data.
     public TaskResult discard(PostgresInstance instance, TaskProgress progress)
             throws InterruptedException {
-        Intent created = memory.created;
+        Intent created = memory.creation.created();
         if (created == null) {
             return TaskResult.success();
         }
@@ -306,12 +305,12 @@ public final class Bootstrap {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        memory.bootstrapping = false;
-        memory.role = MemberRole.UNINITIALIZED;
+        memory.creation.bootstrapEnds();
+        memory.role.assume(MemberRole.UNINITIALIZED);
         try {
             DataRemoval.moveAside(instance.data, created);
             instance.intents.delete();
-            memory.created = null;
+            memory.creation.forgetCreated();
             return TaskResult.success();
         } catch (IOException e) {
             return new TaskResult.Failed(

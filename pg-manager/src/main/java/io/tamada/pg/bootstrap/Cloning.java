@@ -1,6 +1,5 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskProgress;
@@ -50,7 +49,7 @@ public final class Cloning {
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        memory.created = null;
+        memory.creation.forgetCreated();
         try {
             Intent left = instance.intents.read();
             if (left != null
@@ -134,18 +133,16 @@ public final class Cloning {
         if (unkept != null) {
             return new TaskResult.Failed(unkept, true);
         }
-        memory.fill(true);
-        memory.forgetUp();
-        if (memory.callbackRole != null) {
-            memory.callbackRole = MemberRole.UNINITIALIZED;
-        }
+        memory.creation.fillBegins();
+        memory.run.forgetUp();
+        memory.callbacks.dataRemoved();
         progress.state(PostgresState.CREATING_REPLICA);
         try {
             return byMethods(instance, source, methods(instance, source, baseBackupOnly), progress);
         } catch (IOException e) {
             return new TaskResult.Failed("could not create the replica: " + e, true);
         } finally {
-            memory.fill(false);
+            memory.creation.fillEnds();
             progress.state(PostgresState.STOPPED);
         }
     }
@@ -276,9 +273,9 @@ public final class Cloning {
         Files.deleteIfExists(instance.data.file("postmaster.pid"));
         instance.files.markStandby(instance.version());
         instance.intents.delete();
-        memory.created = replacement.intent();
-        memory.lastFailure = null;
-        memory.wasPrimary = false;
+        memory.creation.hasCreated(replacement.intent());
+        memory.run.dataReplaced();
+        memory.role.hasStandbyData();
     }
 
     private static @Nullable String custom(

@@ -146,6 +146,13 @@ public final class ConfigFiles {
         }
     }
 
+    /// Returns a recovery setting as the agent wrote it, on any version; empty if it is not set.
+    public String writtenRecoverySetting(String name) {
+        return data.version().atLeast(120_000)
+                ? Objects.requireNonNullElse(written(name), "")
+                : recoverySetting(name);
+    }
+
     private static @Nullable String value(List<String> lines, String name) {
         String start = name + " = '";
         return lines.stream()

@@ -12,6 +12,7 @@ import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.Sql;
@@ -103,7 +104,7 @@ public final class Configuration {
         files.lock();
         try {
             Parameters parameters = parameters(instance, MemberRole.REPLICA, true);
-            if (memory.bootstrapping) {
+            if (memory.creation.isBootstrapping()) {
                 // The WAL may require higher limits than the server had at the time of the backup.
                 parameters = parameters.withoutHotStandby();
             }
@@ -117,8 +118,7 @@ public final class Configuration {
 
     /// Resets the state that was recorded for the previous server process.
     private void recordStart(Parameters parameters) {
-        memory.filesToRead = false;
-        memory.pendingRestart = parameters.raised();
+        memory.files.serverStarts(parameters.raised());
         memory.checkpointer.startsWith(
                 parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
         obstacle = null;
@@ -137,8 +137,7 @@ public final class Configuration {
             removeSyncOverride(instance);
         }
         markForReload(instance.files.writeConf(parameters, recovery, instance.version()));
-        memory.primaryConninfo =
-                recovery == null ? null : recovery.parameters().get("primary_conninfo");
+        memory.files.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(instance.files.writeHba(instance.settings.hba.replacing(role), parameters));
         markForReload(
                 instance.files.writeIdent(instance.settings.ident.replacing(role), parameters));
@@ -147,7 +146,7 @@ public final class Configuration {
     /// An override that is in effect on a primary is removed only on the policy's order. The policy
     /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
     private void removeSyncOverride(PostgresInstance instance) throws IOException {
-        if (memory.cluster.replication().isSynchronous()) {
+        if (memory.ordered.cluster().replication().isSynchronous()) {
             markForReload(instance.autoConf.remove(SyncSetting.NAME));
         }
     }
@@ -155,7 +154,7 @@ public final class Configuration {
     /// Records that a reload is needed. The flag stays set until the server has been signalled.
     private void markForReload(boolean changed) {
         if (changed) {
-            memory.filesToRead = true;
+            memory.files.requestReload();
         }
     }
 
@@ -180,11 +179,11 @@ public final class Configuration {
                                         instance.version(),
                                         role,
                                         names,
-                                        memory.feedbackNeeded,
+                                        memory.ordered.now().feedbackNeeded(),
                                         control == null ? null : control.values())));
         List<String> found = new ArrayList<>(parameters.problems());
         if (standby) {
-            found.addAll(RecoverySettings.problems(instance.settings, memory.cluster));
+            found.addAll(RecoverySettings.problems(instance.settings, memory.ordered.cluster()));
         }
         if (!found.equals(problems)) {
             problems = List.copyOf(found);
@@ -232,14 +231,10 @@ public final class Configuration {
 
     public OrderResult configure(PostgresInstance instance, ClusterSettings cluster, Deadline by)
             throws InterruptedException {
-        if (!memory.configured && cluster.replication() instanceof ReplicationMode.Asynchronous) {
-            memory.synchronousNames = null;
-        }
-        memory.configured = true;
-        memory.cluster = cluster;
+        memory.ordered.configure(cluster);
         if (!canTakeConfiguration(instance)) {
             // A start writes all files itself, but a start in progress has already done so.
-            memory.rewriteWhenReady = true;
+            memory.files.requestRewrite();
             return OrderResult.DONE;
         }
         try {
@@ -251,13 +246,13 @@ public final class Configuration {
         }
         OrderResult result = rewriteRunning(instance, by, true);
         if (result instanceof OrderResult.Failed) {
-            memory.rewriteWhenReady = true;
+            memory.files.requestRewrite();
         }
         return result;
     }
 
     private boolean canTakeConfiguration(PostgresInstance instance) {
-        return isReady(instance) && !memory.bootstrapping;
+        return isReady(instance) && !memory.creation.isBootstrapping();
     }
 
     private static boolean isReady(PostgresInstance instance) {
@@ -270,11 +265,11 @@ public final class Configuration {
         if (!canTakeConfiguration(instance)) {
             return;
         }
-        memory.rewriteWhenReady = false;
+        memory.files.rewriteBegins();
         OrderResult result = rewriteRunning(instance, Deadline.after(time, RELOAD_WAIT), false);
         String problem = result instanceof OrderResult.Failed(String why) ? why : "";
         if (!problem.isEmpty()) {
-            memory.rewriteWhenReady = true;
+            memory.files.requestRewrite();
             if (!problem.equals(lastFailure)) {
                 LOG.log(System.Logger.Level.WARNING, problem);
             }
@@ -285,8 +280,7 @@ public final class Configuration {
     /// A standby with logical slots needs `hot_standby_feedback`.
     public void needFeedback(PostgresInstance instance, boolean needed)
             throws InterruptedException {
-        if (memory.feedbackNeeded != needed) {
-            memory.feedbackNeeded = needed;
+        if (memory.ordered.needFeedback(needed)) {
             catchUp(instance);
         }
     }
@@ -304,19 +298,19 @@ public final class Configuration {
             RecoverySettings recovery = standby ? presentRecovery(instance) : null;
             writeAll(instance, role, parameters, recovery);
             removeHarmlessOverride(instance, parameters);
-            if (memory.filesToRead) {
+            if (memory.files.areUnread()) {
                 reload(instance, by);
                 if (notifyCallback) {
                     callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
-            memory.pendingRestart =
+            memory.files.compared(
                     merged(
                             parameters.raised(),
                             merged(
                                     pendingRecovery(instance, recovery),
                                     instance.sql.call(connection ->
-                                            RunningParameters.pending(connection, parameters))));
+                                            RunningParameters.pending(connection, parameters)))));
             checkRestart(instance);
             return OrderResult.DONE;
         } catch (IOException e) {
@@ -342,7 +336,7 @@ public final class Configuration {
     }
 
     private MemberRole role(boolean standby) {
-        MemberRole role = memory.role;
+        MemberRole role = memory.role.current();
         boolean fits =
                 standby
                         ? role == MemberRole.REPLICA || role == MemberRole.STANDBY_LEADER
@@ -354,7 +348,7 @@ public final class Configuration {
     private PendingRestart pendingRecovery(
             PostgresInstance instance, @Nullable RecoverySettings recovery) throws SQLException {
         PgVersion version = instance.data.version();
-        if (recovery == null || memory.upstream == null || version.atLeast(140_000)) {
+        if (recovery == null || memory.role.upstream() == null || version.atLeast(140_000)) {
             return PendingRestart.NONE;
         }
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
@@ -380,9 +374,9 @@ public final class Configuration {
     /// keeps those in its file.
     private RecoverySettings presentRecovery(PostgresInstance instance)
             throws InterruptedException {
-        Upstream upstream = memory.upstream;
-        if (upstream != null) {
-            return ofRunningStandby(instance, upstream, memory.leading);
+        ServerRole.Source source = memory.role.source();
+        if (source != null) {
+            return ofRunningStandby(instance, source.upstream(), source.leading());
         }
         Map<String, String> written = new TreeMap<>();
         RecoverySettings.NAMES.forEach(name -> {
@@ -403,7 +397,11 @@ public final class Configuration {
         return TargetTimeline.asStarted(
                 instance,
                 RecoverySettings.standby(
-                        instance.settings, memory.cluster, instance.version(), upstream, leading));
+                        instance.settings,
+                        memory.ordered.cluster(),
+                        instance.version(),
+                        upstream,
+                        leading));
     }
 
     public OrderResult follow(
@@ -428,11 +426,10 @@ public final class Configuration {
                 instance.files.writeRecoveryMarks(recovery, true, version);
             }
             writeAll(instance, role, parameters, recovery);
-            memory.upstream = upstream;
-            memory.leading = leading;
-            if (memory.filesToRead || !runs) {
+            memory.role.follows(new ServerRole.Source(upstream, leading));
+            if (memory.files.areUnread() || !runs) {
                 reload(instance, by);
-                if (!upstream.isNone() && memory.callbackRole == role) {
+                if (!upstream.isNone() && memory.callbacks.role() == role) {
                     callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
@@ -485,8 +482,7 @@ public final class Configuration {
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);
         }
-        memory.upstream = upstream;
-        memory.leading = leading;
+        memory.role.follows(new ServerRole.Source(upstream, leading));
         signalReload(instance);
         return OrderResult.DONE;
     }
@@ -508,13 +504,14 @@ public final class Configuration {
             PostgresInstance instance, String ordered, Deadline by) throws InterruptedException {
         // Lock before storing the names, or another writer of the files would apply them.
         files.lockInterruptibly();
-        String before = memory.synchronousNames;
+        String before = memory.ordered.now().synchronousNames();
         try {
-            boolean usersOwn = memory.cluster.replication() instanceof ReplicationMode.Asynchronous;
-            memory.synchronousNames = usersOwn ? null : ordered;
+            boolean usersOwn =
+                    memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
+            memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
             return isReady(instance) ? putInForce(instance, ordered, by) : OrderResult.DONE;
         } catch (IOException e) {
-            memory.synchronousNames = before;
+            memory.ordered.useSynchronousNames(before);
             return new OrderResult.Failed("could not write the configuration: " + e);
         } catch (SQLException e) {
             return new OrderResult.Failed(
@@ -536,7 +533,9 @@ public final class Configuration {
         boolean changes = !names.equals(synchronousNames(instance));
         // The standby is about to be promoted, and even its first commit must be synchronous.
         boolean promotes =
-                standby && memory.cluster.replication().isSynchronous() && !ordered.isEmpty();
+                standby
+                        && memory.ordered.cluster().replication().isSynchronous()
+                        && !ordered.isEmpty();
         Deadline applied =
                 by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
         if (changes) {
@@ -594,7 +593,7 @@ public final class Configuration {
             return OrderResult.DONE;
         }
         if (role.isPrimary()) {
-            memory.upstream = null;
+            memory.role.followsNobody();
         }
         return rewriteRunning(instance, by, false);
     }
@@ -602,26 +601,28 @@ public final class Configuration {
     /// Takes over a server that was running before this manager started. Runs `on_start` for it
     /// before any other callback.
     public void join(PostgresInstance instance) {
-        if (memory.callbackRole != null || !canTakeConfiguration(instance)) {
+        if (memory.callbacks.role() != null || !canTakeConfiguration(instance)) {
             return;
         }
         MemberRole role =
                 instance.data.hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY;
-        memory.role = role;
-        memory.callbackRole = role;
+        memory.role.assume(role);
+        memory.callbacks.reported(role);
         callbacks.call(instance.settings, Callbacks.Event.ON_START, role);
     }
 
     /// Records the role, and runs `on_role_change` if it differs from the role last passed to a
     /// callback.
     public void changeRole(PostgresInstance instance, MemberRole role) {
-        memory.role = role;
-        MemberRole previous = memory.callbackRole;
-        if (previous != null && !Callbacks.isSameRole(previous, role) && !memory.bootstrapping) {
-            memory.callbackRole = role;
+        memory.role.assume(role);
+        MemberRole previous = memory.callbacks.role();
+        if (previous != null
+                && !Callbacks.isSameRole(previous, role)
+                && !memory.creation.isBootstrapping()) {
+            memory.callbacks.reported(role);
             callbacks.call(instance.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
         } else if (previous == null) {
-            memory.callbackRole = role;
+            memory.callbacks.reported(role);
         }
     }
 
@@ -643,10 +644,9 @@ public final class Configuration {
     }
 
     private void signalReload(PostgresInstance instance) {
-        // Clear the flag first, so that a concurrent change or request sets it again.
-        memory.filesToRead = false;
+        memory.files.reloadBegins();
         if (!instance.postmaster.signal(Signal.HUP)) {
-            memory.filesToRead = true;
+            memory.files.requestReload();
         }
     }
 }

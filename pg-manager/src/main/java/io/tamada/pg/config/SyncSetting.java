@@ -19,18 +19,24 @@ public final class SyncSetting {
     static @Nullable String wanted(
             PostgresInstance instance, ServerRuntimeState memory, boolean standby)
             throws InterruptedException {
-        ReplicationMode mode = memory.cluster.replication();
-        if (memory.synchronousNames == null && mode.isSynchronous()) {
-            memory.synchronousNames = found(instance);
-        } else if (memory.synchronousNames == null && !memory.configured) {
-            memory.synchronousNames =
-                    instance.files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+        OrderedSettings.Orders orders = memory.ordered.now();
+        ReplicationMode mode = orders.cluster().replication();
+        String names = orders.synchronousNames();
+        if (names == null && (mode.isSynchronous() || !orders.configured())) {
+            names =
+                    mode.isSynchronous()
+                            ? found(instance)
+                            : instance.files.writtenByAnyAgent(
+                                    Parameters.SYNCHRONOUS_STANDBY_NAMES);
+            memory.ordered.useSynchronousNames(names);
         }
         // Only the checkpointer enables synchronous waits, and it may be busy for minutes. A
         // standby whose first commits must wait therefore never runs with an empty value.
         boolean waits = mode.isStrict() || (standby && mode.isQuorum());
-        String names = memory.synchronousNames;
-        return "".equals(names) && waits && !memory.bootstrapping ? MemberName.RESERVED : names;
+
+        return "".equals(names) && waits && !memory.creation.isBootstrapping()
+                ? MemberName.RESERVED
+                : names;
     }
 
     /// Returns the value set by Patroni, an earlier agent or an administrator. It is kept until the

@@ -74,13 +74,16 @@ public final class HealthWatch {
         boolean unresponsive = seen instanceof LocalPostgres.Unresponsive;
         Postmaster.Running server =
                 unresponsive || seen.running() != null ? now.postmaster.find() : null;
-        if (server == null || (memory.bootstrapping && !unresponsive)) {
+        if (server == null || (memory.creation.isBootstrapping() && !unresponsive)) {
             connections.forget();
             return null;
         }
         if (server.fault() == null) {
             connections.check(
-                    now, server.process(), memory.cluster, unresponsive || now.sql.usesWalSender());
+                    now,
+                    server.process(),
+                    memory.ordered.cluster(),
+                    unresponsive || now.sql.usesWalSender());
         } else {
             connections.forget();
         }
@@ -95,7 +98,8 @@ public final class HealthWatch {
         boolean stopping = seen instanceof LocalPostgres.Stopping;
         boolean recovers =
                 seen instanceof LocalPostgres.Starting
-                        || (memory.bootstrapping && seen instanceof LocalPostgres.Standby);
+                        || (memory.creation.isBootstrapping()
+                                && seen instanceof LocalPostgres.Standby);
         if (task == null && !stopping && !recovers) {
             meter = null;
             return null;

@@ -67,7 +67,7 @@ public final class ServerStateProbe {
 
     public LocalPostgres look(PostgresInstance instance, Deadline by) throws InterruptedException {
         Deadline within = by.within(PROBE_MAX);
-        if (memory.filling) {
+        if (memory.creation.isFilling()) {
             walDetector.reset();
             return new LocalPostgres.NoData(null);
         }
@@ -75,7 +75,7 @@ public final class ServerStateProbe {
         if (running == null) {
             return down(instance, within);
         }
-        memory.seenUp(running.process());
+        memory.run.seenUp(running.process());
         changes.watchPostmaster(running.process());
         LocalPostgres seen = look(instance, running, within);
         watchSupply(instance, running, seen);
@@ -88,7 +88,7 @@ public final class ServerStateProbe {
         if (running.fault() != null) {
             // The files at the path may be those of another server.
             DataDirectory own = new DataDirectory(running.process().directory());
-            return unseen(memory.wasPrimary || !own.hasStandbySignal(), running.fault());
+            return unseen(memory.role.wasPrimary() || !own.hasStandbySignal(), running.fault());
         }
         return switch (running.file().status()) {
             case "stopping" -> stopping(instance, within);
@@ -109,7 +109,7 @@ public final class ServerStateProbe {
             position = s.position();
         } else if (seen instanceof LocalPostgres.Starting s && s.standby()) {
             source = s.upstream();
-            archive = hasRestoreCommand(instance);
+            archive = !instance.files.writtenRecoverySetting("restore_command").isEmpty();
         }
         ServerAddress address =
                 source == null ? null : RecoverySettings.address(source, instance.settings);
@@ -123,28 +123,19 @@ public final class ServerStateProbe {
         }
     }
 
-    private static boolean hasRestoreCommand(PostgresInstance instance) {
-        String command =
-                instance.data.version().atLeast(120_000)
-                        ? instance.files.written("restore_command")
-                        : instance.files.recoverySetting("restore_command");
-        return command != null && !command.isEmpty();
-    }
-
     private boolean wasPrimary(PostgresInstance instance) {
-        return memory.wasPrimary || !instance.data.hasStandbySignal();
+        return memory.role.wasPrimary() || !instance.data.hasStandbySignal();
     }
 
     private LocalPostgres down(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        boolean crashed = memory.hasCrashed();
+        boolean crashed = memory.run.hasCrashed();
         instance.sql.drop();
         walDetector.reset();
         if (instance.postmaster.hasOrphans() && !instance.postmaster.killOrphans()) {
             return unseen(true, "the postmaster has exited, but its children cannot be killed");
         }
-        memory.startingSinceNanos = null;
-        memory.unresponsiveSinceNanos = null;
+        memory.run.delayEnded();
         String fault = instance.postmaster.fault();
         if (fault != null) {
             return new LocalPostgres.NoData(fault);
@@ -167,7 +158,7 @@ public final class ServerStateProbe {
                 crashed,
                 instance.data.hasRecoverySignal(),
                 instance.data.hasBackupLabel(),
-                memory.lastFailure);
+                memory.run.startFailure());
     }
 
     private LocalPostgres stopping(PostgresInstance instance, Deadline within)
@@ -179,18 +170,13 @@ public final class ServerStateProbe {
 
     private LocalPostgres starting(PostgresInstance instance, Deadline within)
             throws InterruptedException {
-        memory.unresponsiveSinceNanos = null;
-        Long since = memory.startingSinceNanos;
-        if (since == null) {
-            since = time.nanos();
-            memory.startingSinceNanos = since;
-        }
+        Duration elapsed = memory.run.seenStarting(time.nanos());
         boolean standby = instance.data.hasRecoverySignal();
         return new LocalPostgres.Starting(
                 instance.control.read(within.remaining()),
                 standby,
-                memory.upstream,
-                Duration.ofNanos(time.nanos() - since));
+                memory.role.upstream(),
+                elapsed);
     }
 
     private LocalPostgres asked(PostgresInstance instance, Deadline within)
@@ -202,16 +188,21 @@ public final class ServerStateProbe {
         return switch (result) {
             // Before PostgreSQL 10 the PID file does not distinguish starting from stopping.
             case SqlProbe.Result.NotYet() ->
-                    memory.isLeaving() ? stopping(instance, within) : starting(instance, within);
+                    memory.run.isLeaving()
+                            ? stopping(instance, within)
+                            : starting(instance, within);
 
             case SqlProbe.Result.Failed(String problem) -> unresponsive(instance, within, problem);
             // Sessions briefly outlive a killed postmaster and report that its standbys are gone.
             case SqlProbe.Result.Answered _ when instance.postmaster.find() == null ->
                     down(instance, within);
             case SqlProbe.Result.Answered(SqlProbe.Facts facts) -> {
-                memory.startingSinceNanos = null;
-                memory.unresponsiveSinceNanos = null;
-                memory.wasPrimary = !facts.standby();
+                memory.run.delayEnded();
+                if (facts.standby()) {
+                    memory.role.hasStandbyData();
+                } else {
+                    memory.role.mayAcceptWrites();
+                }
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
@@ -223,31 +214,22 @@ public final class ServerStateProbe {
         if (instance.postmaster.find() == null) {
             return down(instance, within);
         }
-        Duration elapsed = unresponsiveFor();
+        Duration elapsed = memory.run.seenUnresponsive(time.nanos());
         return new LocalPostgres.Unresponsive(
                 instance.control.read(within.remaining()), wasPrimary(instance), elapsed, problem);
     }
 
     /// Processes are running, but the data directory does not show their state.
     private LocalPostgres unseen(boolean wasPrimary, String problem) {
-        return new LocalPostgres.Unresponsive(null, wasPrimary, unresponsiveFor(), problem);
-    }
-
-    private Duration unresponsiveFor() {
-        long now = time.nanos();
-        Long since = memory.unresponsiveSinceNanos;
-        if (since == null) {
-            since = now;
-            memory.unresponsiveSinceNanos = since;
-        }
-        return Duration.ofNanos(now - since);
+        return new LocalPostgres.Unresponsive(
+                null, wasPrimary, memory.run.seenUnresponsive(time.nanos()), problem);
     }
 
     private LocalPostgres primary(PostgresInstance instance, SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
-        if (memory.cluster.replication().isSynchronous()
+        if (memory.ordered.cluster().replication().isSynchronous()
                 && instance.autoConf.setsAny(SyncSetting.NAME)) {
-            memory.rewriteWhenReady = true;
+            memory.files.requestRewrite();
         }
 
         return new LocalPostgres.Primary(
@@ -294,7 +276,7 @@ public final class ServerStateProbe {
         SqlProbe.Receiver receiver = facts.receiver();
         changes.watchReceiver(receiver == null ? null : OsProcess.of(receiver.pid()));
         boolean streaming = receiver != null && receiver.status().equals("streaming");
-        Upstream upstream = memory.upstream;
+        Upstream upstream = memory.role.upstream();
         boolean expectsSource =
                 upstream == null || RecoverySettings.address(upstream, instance.settings) != null;
         if (primaryConninfo(instance, facts).isEmpty() && expectsSource) {
@@ -320,13 +302,13 @@ public final class ServerStateProbe {
 
     /// Whether a parameter that the agent manages on a standby was changed externally.
     private boolean isOverridden(PostgresInstance instance, SqlProbe.Facts facts) {
-        String written = memory.primaryConninfo;
+        String written = memory.files.primaryConninfo();
         return (facts.version() >= 130_000
                         && written != null
                         && !written.equals(facts.primaryConninfo()))
                 || (facts.version() >= 120_000
                         && (instance.autoConf.setsAny(RecoverySettings.NAMES)
-                                || (memory.cluster.replication().isSynchronous()
+                                || (memory.ordered.cluster().replication().isSynchronous()
                                         && instance.autoConf.setsAny(SyncSetting.NAME))));
     }
 
@@ -350,10 +332,11 @@ public final class ServerStateProbe {
                 facts.startedAt(),
                 timeline,
                 facts.rewindable(),
-                memory.pendingRestart,
+                memory.files.pendingRestart(),
                 facts.senders(),
                 facts.standby()
-                        ? slotProof.judged(facts.slots(), memory.cluster.permanentSlots().keySet())
+                        ? slotProof.judged(
+                                facts.slots(), memory.ordered.cluster().permanentSlots().keySet())
                         : facts.slots());
     }
 

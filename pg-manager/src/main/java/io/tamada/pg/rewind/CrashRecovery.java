@@ -64,7 +64,7 @@ public final class CrashRecovery {
                                     .in(instance.data.root())
                                     .with(instance.postmaster.ignoringStalePid()),
                             CommandRunner.UNLIMITED);
-            memory.forgetUp();
+            memory.run.forgetUp();
             return result.succeeded()
                     ? TaskResult.success()
                     : new TaskResult.Failed(

@@ -70,7 +70,8 @@ public final class DivergenceCheck {
                 return asked;
             }
         }
-        ControlData control = memory.filling ? null : instance.control.read(by.remaining());
+        ControlData control =
+                memory.creation.isFilling() ? null : instance.control.read(by.remaining());
         return control == null ? null : ofControl(control);
     }
 

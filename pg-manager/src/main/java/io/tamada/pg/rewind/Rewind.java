@@ -165,7 +165,11 @@ public final class Rewind {
                         && !instance.configured("restore_command").isEmpty();
         String restore =
                 RecoverySettings.standby(
-                                instance.settings, memory.cluster, version, source, memory.leading)
+                                instance.settings,
+                                memory.ordered.cluster(),
+                                version,
+                                source,
+                                memory.role.isLeading())
                         .parameters()
                         .getOrDefault("restore_command", "");
         List<String> argv = new ArrayList<>(List.of(instance.binaries.path("pg_rewind")));
@@ -227,8 +231,8 @@ public final class Rewind {
         instance.files.markStandby(instance.version());
         Files.deleteIfExists(instance.data.file("promote"));
         instance.intents.delete();
-        memory.wasPrimary = false;
-        memory.lastFailure = null;
+        memory.role.hasStandbyData();
+        memory.run.dataReplaced();
         progress.state(PostgresState.STOPPED);
         return new TaskResult.Succeeded(lost == null ? null : lost.sentence());
     }

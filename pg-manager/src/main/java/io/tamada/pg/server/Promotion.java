@@ -113,7 +113,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         Path file = instance.data.file("promote");
         boolean held = lease.isHeldNow();
         if (held) {
-            memory.wasPrimary = true;
+            memory.role.mayAcceptWrites();
             Files.write(file, new byte[0]);
             held = lease.isHeldNow();
         }
@@ -161,8 +161,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
     }
 
     private TaskResult promoted(PostgresInstance instance) {
-        memory.wasPrimary = true;
-        memory.upstream = null;
+        memory.role.becomesPrimary();
         configuration.changeRole(instance, MemberRole.PRIMARY);
         changes.notifyListeners();
         // Apply role-specific configuration in the background, so that clients need not wait.

@@ -93,7 +93,7 @@ public final class ServerStart {
             return failed(obstacle, false);
         }
         try {
-            if (!memory.bootstrapping) {
+            if (!memory.creation.isBootstrapping()) {
                 instance.intents.delete();
             }
             instance.data.closeToOthers();
@@ -114,25 +114,24 @@ public final class ServerStart {
     private Parameters write(PostgresInstance instance, Mode mode)
             throws IOException, InterruptedException {
         PgVersion version = instance.version();
-        memory.rewriteWhenReady = false;
+        memory.files.rewriteBegins();
         return switch (mode) {
             case Mode.Primary() -> {
-                memory.role = MemberRole.PRIMARY;
-                memory.upstream = null;
-                memory.wasPrimary = true;
+                memory.role.becomesPrimary();
                 yield configuration.writeForStart(instance, MemberRole.PRIMARY, null, false);
             }
             case Mode.Standby(Upstream upstream, boolean leading) -> {
-                MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
-                memory.role = role;
-                memory.upstream = upstream;
-                memory.wasPrimary = false;
-                memory.leading = leading;
+                ServerRole.Source source = new ServerRole.Source(upstream, leading);
+                memory.role.startsAsStandby(source);
                 yield configuration.writeForStart(
                         instance,
-                        role,
+                        source.role(),
                         RecoverySettings.standby(
-                                instance.settings, memory.cluster, version, upstream, leading),
+                                instance.settings,
+                                memory.ordered.cluster(),
+                                version,
+                                upstream,
+                                leading),
                         true);
             }
             case Mode.PointInTime(var recoveryConf) ->
@@ -171,26 +170,27 @@ public final class ServerStart {
         if (arenas != null) {
             environment.put("MALLOC_ARENA_MAX", arenas);
         }
-        // A later fencing operation waits for this lock and finds the new process. An earlier one
-        // is detected here.
-        synchronized (memory.fences) {
-            if (memory.fences.get() != fence) {
-                throw new IOException("the server was fenced during startup");
-            }
-            memory.startingSinceNanos = time.nanos();
-            OsProcess process =
-                    instance.postmaster.launch(() ->
-                            DetachedLauncher.launch(
-                                    argv, instance.data.root(), instance.serverLog(), environment));
-            if (process != null) {
-                changes.watchPostmaster(process);
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "Started PostgreSQL, PID {0}",
-                        Long.toString(process.pid()));
-            }
-            return process;
-        }
+
+        return memory.fences.launchUnlessFenced(
+                fence,
+                () -> {
+                    memory.run.launched(time.nanos());
+                    OsProcess process =
+                            instance.postmaster.launch(() ->
+                                    DetachedLauncher.launch(
+                                            argv,
+                                            instance.data.root(),
+                                            instance.serverLog(),
+                                            environment));
+                    if (process != null) {
+                        changes.watchPostmaster(process);
+                        LOG.log(
+                                System.Logger.Level.INFO,
+                                "Started PostgreSQL, PID {0}",
+                                Long.toString(process.pid()));
+                    }
+                    return process;
+                });
     }
 
     private TaskResult awaitReady(
@@ -203,8 +203,7 @@ public final class ServerStart {
             Postmaster.Running running = instance.postmaster.find();
             String status = running == null ? "" : instance.status(running.file());
             if (status.equals("ready") || status.equals("standby")) {
-                memory.seenUp(process);
-                memory.lastFailure = null;
+                memory.run.started(process);
                 changes.notifyListeners();
                 return TaskResult.success();
             }
@@ -222,8 +221,7 @@ public final class ServerStart {
     }
 
     private TaskResult failed(String problem, boolean retry) {
-        memory.lastFailure = problem;
-        memory.forgetUp();
+        memory.run.failedToStart(problem);
         return new TaskResult.Failed(problem, retry);
     }
 }

@@ -113,15 +113,13 @@ public final class ServerStop {
         progress.detail("stopping");
         beforeStop(instance);
         progress.beforeStop();
-        memory.stops(running.process());
-        MemberRole role = memory.role;
+        memory.run.stops(running.process());
+        MemberRole role = memory.role.current();
         if (!signalAndWait(instance, running.process(), how)
                 || !instance.postmaster.awaitEnd(LAST_PROCESSES)) {
             return NOT_STOPPED;
         }
-        if (role.isPrimary()) {
-            memory.role = MemberRole.DEMOTED;
-        }
+        memory.role.stopped();
         progress.state(PostgresState.STOPPED);
         if (how.notifyCallback()) {
             callbacks.call(instance.settings, Callbacks.Event.ON_STOP, role);
@@ -165,10 +163,10 @@ public final class ServerStop {
             instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
             String notice = watch.notice();
-            memory.shutdownNotice =
+            memory.taskProblems.shutdownEnded(
                     notice == null
                             ? null
-                            : new ServerRuntimeState.Notice(notice, Deadline.after(time, NOTICE));
+                            : new TaskProblems.Notice(notice, Deadline.after(time, NOTICE)));
             if (gone) {
                 return true;
             }

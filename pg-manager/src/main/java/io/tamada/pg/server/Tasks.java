@@ -63,8 +63,8 @@ public final class Tasks {
 
     public TaskResult run(PostgresInstance instance, PostgresTask task, TaskProgress progress)
             throws InterruptedException {
-        long fence = memory.fences.get();
-        memory.pendingCallback.set(null);
+        long fence = memory.fences.count();
+        var _ = memory.callbacks.takeDeferred();
         if (!(task instanceof PostgresTask.Stop || task instanceof PostgresTask.Reinitialize)) {
             var _ = instance.postmaster.search();
             String fault = instance.postmaster.fault();
@@ -89,8 +89,8 @@ public final class Tasks {
                             fence);
             case PostgresTask.Stop order -> {
                 TaskResult stopped = stop.halt(instance, ServerStop.How.of(order), progress);
-                if (stopped.succeeded() && memory.callbackRole == MemberRole.STANDBY_LEADER) {
-                    memory.callbackRole = MemberRole.DEMOTED;
+                if (stopped.succeeded()) {
+                    memory.callbacks.stopped();
                 }
                 boolean demoted =
                         stopped.succeeded()
@@ -107,7 +107,7 @@ public final class Tasks {
             }
             case PostgresTask.Rewind(Upstream source) -> {
                 TaskResult result = rewind.run(instance, source, progress);
-                memory.rewindFailure = rewindAlarm(instance, result);
+                memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
                 yield result;
             }
             case PostgresTask.CrashRecovery() -> CrashRecovery.run(instance, memory);
@@ -149,7 +149,7 @@ public final class Tasks {
                                 + problem
                                 + "); archive the last WAL segments manually before promoting a "
                                 + "cluster that restores from the archive";
-        memory.notArchived = alarm;
+        memory.taskProblems.archivingEnded(alarm);
         return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm, false);
     }
 
@@ -163,11 +163,11 @@ public final class Tasks {
         progress.state(PostgresState.STARTING);
         TaskResult result = start.start(instance, mode, timeout, fence);
         // A member that restarts in another role gets on_role_change instead of on_start.
-        MemberRole previous = memory.callbackRole;
+        MemberRole previous = memory.callbacks.role();
         boolean wasOther =
                 previous != null
                         && previous != MemberRole.UNINITIALIZED
-                        && !Callbacks.isSameRole(previous, memory.role);
+                        && !Callbacks.isSameRole(previous, memory.role.current());
         return started(
                 instance,
                 result,
@@ -190,7 +190,7 @@ public final class Tasks {
                 settle(instance);
                 runCallback(instance, event);
             }
-            case TaskResult.StillStarting _ -> memory.pendingCallback.set(event);
+            case TaskResult.StillStarting _ -> memory.callbacks.defer(event);
             case TaskResult.Failed _ -> {
                 progress.state(whenFailed);
                 startFailed(instance);
@@ -202,32 +202,33 @@ public final class Tasks {
 
     /// A leader whose server does not start gives up its key.
     private void startFailed(PostgresInstance instance) {
-        MemberRole previous = memory.callbackRole;
+        MemberRole previous = memory.callbacks.role();
         if (previous != null
                 && (previous.isPrimary() || previous == MemberRole.STANDBY_LEADER)
-                && Callbacks.isSameRole(previous, memory.role)) {
+                && Callbacks.isSameRole(previous, memory.role.current())) {
             configuration.changeRole(instance, MemberRole.DEMOTED);
         }
     }
 
     private void settle(PostgresInstance instance) throws InterruptedException {
         Bootstrap.saveBackups(instance);
-        if (memory.rewriteWhenReady) {
+        if (memory.files.areOutdated()) {
             configuration.catchUp(instance);
         }
     }
 
     private void runCallback(PostgresInstance instance, Callbacks.Event event) {
-        memory.callbackRole = memory.role;
-        callbacks.call(instance.settings, event, memory.role);
+        MemberRole role = memory.role.current();
+        memory.callbacks.reported(role);
+        callbacks.call(instance.settings, event, role);
     }
 
     /// Called when a probe finds the server accepting connections. Runs the deferred steps.
     public void seenReady(PostgresInstance instance) {
-        Callbacks.Event event = memory.pendingCallback.getAndSet(null);
+        Callbacks.Event event = memory.callbacks.takeDeferred();
         if (event != null) {
             runCallback(instance, event);
-        } else if (!memory.rewriteWhenReady || memory.bootstrapping) {
+        } else if (!memory.files.areOutdated() || memory.creation.isBootstrapping()) {
             return;
         }
         // The probing thread must not wait for disk I/O.
@@ -256,7 +257,7 @@ public final class Tasks {
                     "restart refused, the server keeps running: " + obstacle, true);
         }
         boolean standby = instance.data.hasRecoverySignal();
-        Upstream follow = upstream != null ? upstream : memory.upstream;
+        Upstream follow = upstream != null ? upstream : memory.role.upstream();
         TaskProgress restarting =
                 new TaskProgress() {
                     @Override
@@ -290,7 +291,7 @@ public final class Tasks {
                         ? new ServerStart.Mode.Primary()
                         : follow == null
                                 ? new ServerStart.Mode.AsLeft()
-                                : new ServerStart.Mode.Standby(follow, memory.leading);
+                                : new ServerStart.Mode.Standby(follow, memory.role.isLeading());
         return started(
                 instance,
                 start.start(instance, mode, timeout, fence),
@@ -318,7 +319,7 @@ public final class Tasks {
                         new ServerStop.How(
                                 PostgresTask.Stop.Mode.IMMEDIATE,
                                 false,
-                                memory.cluster.timings().retryTimeout(),
+                                memory.ordered.cluster().timings().retryTimeout(),
                                 true),
                         progress);
         return stopped.succeeded()
@@ -359,7 +360,7 @@ public final class Tasks {
             TaskProgress progress,
             long fence)
             throws InterruptedException {
-        Upstream upstream = memory.upstream;
+        Upstream upstream = memory.role.upstream();
         TaskResult stopped =
                 stop.stop(
                         instance,
@@ -371,7 +372,8 @@ public final class Tasks {
         slotProof.copied(states.keySet());
         String problem = logicalSlots.install(instance, states, wal);
         ServerStart.Mode mode =
-                new ServerStart.Mode.Standby(upstream != null ? upstream : leader, memory.leading);
+                new ServerStart.Mode.Standby(
+                        upstream != null ? upstream : leader, memory.role.isLeading());
         TaskResult started = start(instance, mode, instance.settings.startTimeout, progress, fence);
         return started.succeeded() && problem != null
                 ? new TaskResult.Failed(problem, true)

@@ -111,7 +111,7 @@ public final class StorageProbe implements AutoCloseable {
             while (true) {
                 long begun = time.nanos();
                 busySince = begun;
-                boolean detached = !memory.filling && detachment.get() != null;
+                boolean detached = !memory.creation.isFilling() && detachment.get() != null;
                 String problem = detached ? null : problem();
                 busySince = null;
                 Found before = found;
@@ -137,7 +137,7 @@ public final class StorageProbe implements AutoCloseable {
     /// Probes the disks. Returns null if they are healthy or there is no data.
     private @Nullable String problem() {
         DataDirectory directory = data.get();
-        if (memory.filling || !directory.hasData()) {
+        if (memory.creation.isFilling() || !directory.hasData()) {
             return null;
         }
         Path wal = directory.walDirectory();
@@ -192,7 +192,7 @@ public final class StorageProbe implements AutoCloseable {
     /// repopulated while the name exists.
     private void write(Path place) throws IOException {
         Path file = place.resolve(NAME);
-        FileChannel channel = memory.unlessFilling(() -> openUnnamed(file));
+        FileChannel channel = memory.creation.unlessFilling(() -> openUnnamed(file));
         if (channel == null) {
             return;
         }

@@ -78,7 +78,10 @@ public final class HistoryFiles {
         for (Timeline timeline : timelines) {
             int number = timeline.value();
             boolean archived =
-                    restore(instance, TargetTimeline.setting(instance, "restore_command"), number);
+                    restore(
+                            instance,
+                            instance.files.writtenRecoverySetting("restore_command"),
+                            number);
             if (!exists(number)) {
                 writePlaceholder(number);
             }

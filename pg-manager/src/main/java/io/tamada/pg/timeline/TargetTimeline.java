@@ -11,7 +11,6 @@ import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -182,7 +181,10 @@ public final class TargetTimeline {
                 .name("restore-history")
                 .start(() -> {
                     try {
-                        fetch(instance, setting(instance, "restore_command"), pinned);
+                        fetch(
+                                instance,
+                                instance.files.writtenRecoverySetting("restore_command"),
+                                pinned);
                     } catch (IOException e) {
                         LOG.log(
                                 System.Logger.Level.WARNING,
@@ -198,14 +200,7 @@ public final class TargetTimeline {
 
     /// Returns the timeline in the configuration file; 0 if it is not a number.
     private static int pinned(PostgresInstance instance) {
-        String value = setting(instance, SETTING);
+        String value = instance.files.writtenRecoverySetting(SETTING);
         return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0;
-    }
-
-    /// Returns a recovery setting as the agent wrote it; empty if there is none.
-    static String setting(PostgresInstance instance, String name) {
-        return instance.data.version().atLeast(120_000)
-                ? Objects.requireNonNullElse(instance.files.written(name), "")
-                : instance.files.recoverySetting(name);
     }
 }

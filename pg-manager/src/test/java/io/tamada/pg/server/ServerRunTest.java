@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// What counts as a crash, whichever way a look and a task interleave.
-class ServerRuntimeStateTest {
+class ServerRunTest {
 
-    private final ServerRuntimeState memory = new ServerRuntimeState();
+    private final ServerRun run = new ServerRun();
     private final Process program = start();
     private final OsProcess server = Objects.requireNonNull(OsProcess.of(program.pid()));
 
@@ -31,27 +31,27 @@ class ServerRuntimeStateTest {
 
     @Test
     void aServerThatEndsByItselfHasCrashed() throws Exception {
-        memory.seenUp(server);
+        run.seenUp(server);
 
         end();
 
-        assertThat(memory.hasCrashed()).isTrue();
+        assertThat(run.hasCrashed()).isTrue();
     }
 
     @Test
     void oneThatWasToldToStopHasNotEvenWhenALookFoundItBefore() throws Exception {
-        memory.stops(server);
-        memory.seenUp(server);
+        run.stops(server);
+        run.seenUp(server);
 
         end();
 
-        assertThat(memory.hasCrashed()).isFalse();
+        assertThat(run.hasCrashed()).isFalse();
     }
 
     @Test
     void oneThatWasStartedWhileALookFoundNothingHasNot() {
-        memory.seenUp(server);
+        run.seenUp(server);
 
-        assertThat(memory.hasCrashed()).isFalse();
+        assertThat(run.hasCrashed()).isFalse();
     }
 }

@@ -1,0 +1,34 @@
+package io.tamada.pg.server;
+
+import io.tamada.pg.process.OsProcess;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Counts fencing operations. A start that began before one must not continue.
+public final class Fences {
+
+    private final AtomicLong count = new AtomicLong();
+
+    interface Launch {
+        @Nullable OsProcess run() throws IOException;
+    }
+
+    long count() {
+        return count.get();
+    }
+
+    /// Waits for a launch in progress, so that the caller finds its process.
+    public synchronized void fence() {
+        count.incrementAndGet();
+    }
+
+    /// @param seen the count when the task began
+    synchronized @Nullable OsProcess launchUnlessFenced(long seen, Launch launch)
+            throws IOException {
+        if (count.get() != seen) {
+            throw new IOException("the server was fenced during startup");
+        }
+        return launch.run();
+    }
+}

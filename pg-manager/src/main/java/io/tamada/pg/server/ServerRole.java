@@ -1,0 +1,86 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Upstream;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The role that the server was given, and whom it replicates from.
+public final class ServerRole {
+
+    /// @param leading whether the server follows as the leader of a standby cluster
+    public record Source(Upstream upstream, boolean leading) {
+
+        public MemberRole role() {
+            return leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
+        }
+    }
+
+    /// @param source null for a primary, and for a standby that an earlier agent started
+    /// @param wasPrimary whether the server may have accepted writes since it last was a standby
+    private record State(MemberRole role, @Nullable Source source, boolean wasPrimary) {}
+
+    private final AtomicReference<State> state =
+            new AtomicReference<>(new State(MemberRole.UNINITIALIZED, null, false));
+
+    public MemberRole current() {
+        return state.get().role();
+    }
+
+    public @Nullable Source source() {
+        return state.get().source();
+    }
+
+    public @Nullable Upstream upstream() {
+        Source source = source();
+        return source == null ? null : source.upstream();
+    }
+
+    public boolean isLeading() {
+        Source source = source();
+        return source != null && source.leading();
+    }
+
+    public boolean wasPrimary() {
+        return state.get().wasPrimary();
+    }
+
+    /// The server starts as a primary, or its promotion has completed.
+    void becomesPrimary() {
+        state.set(new State(MemberRole.PRIMARY, null, true));
+    }
+
+    void startsAsStandby(Source source) {
+        state.set(new State(source.role(), source, false));
+    }
+
+    public void follows(Source source) {
+        state.updateAndGet(s -> new State(s.role(), source, s.wasPrimary()));
+    }
+
+    public void followsNobody() {
+        state.updateAndGet(s -> new State(s.role(), null, s.wasPrimary()));
+    }
+
+    public void assume(MemberRole role) {
+        state.updateAndGet(s -> new State(role, s.source(), s.wasPrimary()));
+    }
+
+    /// A primary that has stopped is demoted.
+    public void stopped() {
+        state.updateAndGet(s ->
+                s.role().isPrimary()
+                        ? new State(MemberRole.DEMOTED, s.source(), s.wasPrimary())
+                        : s);
+    }
+
+    /// A promotion was requested, or the server was seen out of recovery.
+    public void mayAcceptWrites() {
+        state.updateAndGet(s -> new State(s.role(), s.source(), true));
+    }
+
+    /// The server was seen in recovery, or its data was replaced by that of a standby.
+    public void hasStandbyData() {
+        state.updateAndGet(s -> new State(s.role(), s.source(), false));
+    }
+}

@@ -1,0 +1,96 @@
+package io.tamada.pg.server;
+
+import io.tamada.pg.process.OsProcess;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The course of the server process: its start, its delays and its end.
+public final class ServerRun {
+
+    /// @param up the postmaster last seen running; null once its exit has been handled
+    /// @param leaving the postmaster that was asked to stop, which a concurrent probe may still
+    ///   report as running
+    /// @param startFailure why the last start failed; null if it did not
+    private record Life(
+            @Nullable OsProcess up, @Nullable OsProcess leaving, @Nullable String startFailure) {}
+
+    /// Since when the server has not answered, in nanoseconds of the monotonic clock.
+    private record Delay(@Nullable Long starting, @Nullable Long unresponsive) {
+        static final Delay NONE = new Delay(null, null);
+    }
+
+    private final AtomicReference<Life> life = new AtomicReference<>(new Life(null, null, null));
+    private final AtomicReference<Delay> delay = new AtomicReference<>(Delay.NONE);
+
+    void launched(long nanos) {
+        delay.updateAndGet(d -> new Delay(nanos, d.unresponsive()));
+    }
+
+    void started(OsProcess server) {
+        life.updateAndGet(l -> new Life(server, l.leaving(), null));
+    }
+
+    void failedToStart(String problem) {
+        life.updateAndGet(l -> new Life(null, l.leaving(), problem));
+    }
+
+    /// The failure to start on the previous data no longer matters.
+    public void dataReplaced() {
+        life.updateAndGet(l -> new Life(l.up(), l.leaving(), null));
+    }
+
+    /// Called by every probe that finds the server running.
+    public void seenUp(OsProcess server) {
+        life.updateAndGet(l -> new Life(server, l.leaving(), l.startFailure()));
+    }
+
+    /// Records a planned stop, so that the exit is not treated as a crash.
+    public void stops(OsProcess server) {
+        life.updateAndGet(l -> new Life(l.up(), server, l.startFailure()));
+    }
+
+    /// Forgets the previous server process, so that its exit is no longer reported as a crash.
+    public void forgetUp() {
+        life.updateAndGet(l -> new Life(null, l.leaving(), l.startFailure()));
+    }
+
+    public @Nullable String startFailure() {
+        return life.get().startFailure();
+    }
+
+    /// Whether the server last seen running was asked to stop.
+    public boolean isLeaving() {
+        Life now = life.get();
+        return now.up() != null && now.up().equals(now.leaving());
+    }
+
+    /// Whether the server last seen running exited without being asked to.
+    public boolean hasCrashed() {
+        Life now = life.get();
+        return now.up() != null && !now.up().equals(now.leaving()) && !now.up().isAlive();
+    }
+
+    /// Returns for how long the server has been starting.
+    public Duration seenStarting(long nanos) {
+        Delay now =
+                delay.updateAndGet(
+                        d -> new Delay(Objects.requireNonNullElse(d.starting(), nanos), null));
+        return Duration.ofNanos(nanos - Objects.requireNonNull(now.starting()));
+    }
+
+    /// Returns for how long the server has been unresponsive.
+    public Duration seenUnresponsive(long nanos) {
+        Delay now =
+                delay.updateAndGet(d ->
+                        new Delay(
+                                d.starting(), Objects.requireNonNullElse(d.unresponsive(), nanos)));
+        return Duration.ofNanos(nanos - Objects.requireNonNull(now.unresponsive()));
+    }
+
+    /// The server has answered, or it is down.
+    public void delayEnded() {
+        delay.set(Delay.NONE);
+    }
+}

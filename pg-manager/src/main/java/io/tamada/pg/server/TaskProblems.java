@@ -1,0 +1,51 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.time.Deadline;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The problems that finished tasks have left behind.
+public final class TaskProblems {
+
+    /// A resolved problem that is still reported for some time.
+    record Notice(String problem, Deadline until) {}
+
+    /// @param notArchived a demotion of the cluster could not archive its last WAL
+    /// @param rewind why the last rewind must be retried
+    /// @param shutdown what blocked the last shutdown
+    private record State(
+            @Nullable String notArchived, @Nullable String rewind, @Nullable Notice shutdown) {}
+
+    private final AtomicReference<State> state = new AtomicReference<>(new State(null, null, null));
+
+    void archivingEnded(@Nullable String problem) {
+        state.updateAndGet(s -> new State(problem, s.rewind(), s.shutdown()));
+    }
+
+    void rewindEnded(@Nullable String problem) {
+        state.updateAndGet(s -> new State(s.notArchived(), problem, s.shutdown()));
+    }
+
+    void shutdownEnded(@Nullable Notice notice) {
+        state.updateAndGet(s -> new State(s.notArchived(), s.rewind(), notice));
+    }
+
+    /// The server is a primary or a streaming standby again.
+    public void backInService() {
+        state.updateAndGet(s -> new State(null, null, s.shutdown()));
+    }
+
+    public List<String> current() {
+        State now = state.get();
+        Notice notice = now.shutdown();
+        return Stream.of(
+                        now.notArchived(),
+                        now.rewind(),
+                        notice == null || notice.until().hasPassed() ? null : notice.problem())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}
