@@ -5,6 +5,7 @@ module io.tamada.ha {
 
     exports io.tamada.ha;
     exports io.tamada.ha.dcs;
+    exports io.tamada.ha.health;
     exports io.tamada.ha.model;
     exports io.tamada.ha.policy;
     exports io.tamada.ha.port;

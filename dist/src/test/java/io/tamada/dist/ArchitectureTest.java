@@ -80,13 +80,22 @@ class ArchitectureTest {
     /// which the two inner packages therefore know as well.
     private static final Map<String, Set<String>> PACKAGES =
             Map.of(
-                    "model", Set.of(),
-                    "time", Set.of("model"),
-                    "dcs", Set.of("model", "time"),
-                    "port", Set.of("model", "time", "dcs"),
-                    "policy", Set.of("model", "time", "dcs", "port", ""),
-                    "runtime", Set.of("model", "time", "dcs", "port", "policy", ""),
-                    "", Set.of("model", "time", "dcs", "port", "policy", "runtime"));
+                    "model",
+                    Set.of(),
+                    "time",
+                    Set.of("model"),
+                    "dcs",
+                    Set.of("model", "time"),
+                    "port",
+                    Set.of("model", "time", "dcs"),
+                    "health",
+                    Set.of("model"),
+                    "policy",
+                    Set.of("model", "time", "dcs", "port", "health", ""),
+                    "runtime",
+                    Set.of("model", "time", "dcs", "port", "policy", ""),
+                    "",
+                    Set.of("model", "time", "dcs", "port", "policy", "runtime"));
 
     /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
     /// the agent.

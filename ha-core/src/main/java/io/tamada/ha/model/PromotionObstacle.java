@@ -15,6 +15,17 @@ public enum PromotionObstacle {
     /// The member stays out of elections after a failed promotion.
     BACKOFF;
 
+    /// Returns the obstacle as a clause about the member.
+    public String text() {
+        return switch (this) {
+            case WATCHDOG -> "its watchdog is unavailable";
+            case STORAGE -> "its storage is full or faulty";
+            case DIVERGED -> "its data has diverged";
+            case UNRESPONSIVE -> "its server accepts no connections";
+            case BACKOFF -> "its last promotion failed";
+        };
+    }
+
     /// Returns the name under which it is published.
     public String code() {
         return name().toLowerCase(Locale.ROOT);

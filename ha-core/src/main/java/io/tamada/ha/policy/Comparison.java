@@ -1,15 +1,19 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.SyncState;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Determines from the peers' responses whether this member is the best candidate. Records a
@@ -23,6 +27,7 @@ final class Comparison {
 
     private final DecisionContext d;
     private final ClusterView view;
+    private final Eligibility rules;
     private final Lsn mine;
     private final int timeline;
     private final Lineage lineage;
@@ -47,8 +52,9 @@ final class Comparison {
         this.timeline = timeline;
         this.lineage = d.seen.data().lineage();
         this.formerLeader = formerLeader;
-        this.sync = Candidates.syncActive(d, view);
-        this.quorum = Candidates.quorumActive(d, view);
+        this.rules = Candidates.eligibility(d, view);
+        this.sync = rules.isSynchronous();
+        this.quorum = rules.needsQuorum();
         this.state = view.sync().value();
     }
 
@@ -111,15 +117,16 @@ final class Comparison {
     }
 
     private Finding finding(MemberName peer) {
-        if (!(d.answerOf(peer) instanceof Answered a)) {
+        PeerAnswer answer = Candidates.answerOf(d, peer);
+        if (!(answer instanceof Answered a)) {
             return new Finding(
                     Standing.OUT,
-                    peer + " is unreachable: " + Candidates.unreachableReason(d.answerOf(peer)));
+                    peer + " " + rules.objections(peer, answer).getFirst().sentence());
         }
         if (!a.inRecovery()) {
             return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
         }
-        if (view.status().lineage().conflictsWith(a.lineage())) {
+        if (has(peer, a, Reason.OTHER_PROMOTION)) {
             return new Finding(
                     Standing.OUT, peer + " is on a branch that the cluster has abandoned");
         }
@@ -130,7 +137,9 @@ final class Comparison {
                 && a.timeline().value() > timeline) {
             return onNewerTimeline(peer, a);
         }
-        if (!(sync && state.includes(peer)) && Candidates.hasDiverged(view, a)) {
+        int on = a.timeline() == null ? 0 : a.timeline().value();
+        if (!(sync && state.includes(peer))
+                && Eligibility.hasDiverged(view.history(), on, a.position())) {
             return new Finding(
                     Standing.OUT,
                     peer
@@ -139,7 +148,8 @@ final class Comparison {
                             + " that is not part of the cluster history");
         }
         if (a.watchdogFailed()) {
-            return new Finding(Standing.OUT, peer + " " + Candidates.CANNOT_LEAD);
+            return new Finding(
+                    Standing.OUT, peer + " cannot be promoted: " + Eligibility.obstacles(a));
         }
         if (a.position().isZero()) {
             return new Finding(Standing.OUT, peer + " has no WAL position");
@@ -156,7 +166,7 @@ final class Comparison {
                 peer + " is on timeline " + a.timeline() + ", the local timeline is " + timeline;
         if (Timelines.isAnnounced(view, a.lineage().timeline())) {
             // The keys are current, so the members that they exclude acknowledged nothing alone.
-            if (!mayLead(peer, a) || (sync && !state.includes(peer))) {
+            if (!isCandidate(peer, a)) {
                 return new Finding(Standing.AHEAD, theirs + "; but it may not be promoted");
             }
         } else if (a.lineage().isKnown() && !a.hasDiverged() && wouldLoseTooMuch(a)) {
@@ -164,9 +174,9 @@ final class Comparison {
                     Standing.GOES_FIRST, theirs + "; the DCS may be older than its data");
         }
         if (a.watchdogFailed()) {
-            return new Finding(Standing.AHEAD, theirs + "; but it " + Candidates.CANNOT_LEAD);
+            return new Finding(Standing.AHEAD, theirs + "; but " + Eligibility.obstacles(a));
         }
-        return Candidates.isTooFar(d, a.position(), view.status().optime())
+        return has(peer, a, Reason.LAG)
                 ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to be promoted")
                 : new Finding(Standing.GOES_FIRST, theirs);
     }
@@ -175,7 +185,7 @@ final class Comparison {
     private boolean wouldLoseTooMuch(Answered a) {
         return d.seen.settings().replication().isSynchronous()
                 || a.lineage().excludes(lineage, mine)
-                || Candidates.isTooFar(d, mine, a.position());
+                || a.position().minus(mine) > rules.lagMax();
     }
 
     /// Positions on different branches say nothing about each other, so the later promotion wins.
@@ -193,13 +203,21 @@ final class Comparison {
         boolean later =
                 BY_TIME.compare(a.lineage().promotions().getLast(), lineage.promotions().getLast())
                         > 0;
-        return later && mayLead(peer, a) && !(sync && !state.includes(peer))
+        return later && isCandidate(peer, a)
                 ? new Finding(Standing.GOES_FIRST, theirs + ", which began later")
                 : new Finding(Standing.AHEAD, theirs);
     }
 
     private boolean mayLead(MemberName peer, Answered a) {
-        return !a.tags().noFailover() && !Candidates.isOutOfFailsafe(d, view, peer);
+        return !has(peer, a, Reason.NOFAILOVER, Reason.NOT_IN_FAILSAFE);
+    }
+
+    private boolean isCandidate(MemberName peer, Answered a) {
+        return mayLead(peer, a) && !has(peer, a, Reason.NOT_SYNCHRONOUS);
+    }
+
+    private boolean has(MemberName peer, Answered a, Reason... reasons) {
+        return rules.first(peer, a, Set.of(reasons)) != null;
     }
 
     private Finding ahead(MemberName peer, Answered a) {
@@ -223,7 +241,7 @@ final class Comparison {
                             + a.timeline()
                             + ", past the point where the cluster left that timeline");
         }
-        if (sync && !state.includes(peer)) {
+        if (has(peer, a, Reason.NOT_SYNCHRONOUS)) {
             return new Finding(
                     Standing.OUT,
                     peer + " is ahead at " + a.position() + " but is not a synchronous standby");
@@ -256,13 +274,12 @@ final class Comparison {
                     Standing.OUT,
                     peer + " is still replaying its local WAL and may be past " + a.position());
         }
-        boolean voter = state.includes(peer);
         boolean equal = a.position().equals(mine);
         int myPriority = d.seen.me().tags().failoverPriority();
         int theirs = a.tags().failoverPriority();
         FailoverRequest request = ElectionRules.dueRequest(view, d);
         boolean appointed = request != null && d.me().equals(request.target());
-        if (mayLead(peer, a) && equal && theirs > myPriority && !appointed && !(sync && !voter)) {
+        if (isCandidate(peer, a) && equal && theirs > myPriority && !appointed) {
             return peer.equals(formerLeader)
                     ? new Finding(
                             Standing.CONFIRMS,

@@ -9,6 +9,7 @@ import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.LeaseResult;
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
@@ -583,13 +584,13 @@ class ElectionRulesTest {
     @Test
     void wal_beyond_the_end_of_its_timeline_has_diverged() {
         var history = given().history(900, 2000).view.history();
-        assertThat(Candidates.hasDiverged(history, 1, Lsn.of(900))).isFalse();
-        assertThat(Candidates.hasDiverged(history, 1, Lsn.of(901))).isTrue();
-        assertThat(Candidates.hasDiverged(history, 2, Lsn.of(2000))).isFalse();
-        assertThat(Candidates.hasDiverged(history, 2, Lsn.of(2001))).isTrue();
-        assertThat(Candidates.hasDiverged(history, 3, Lsn.of(9000))).isFalse();
-        assertThat(Candidates.hasDiverged(history, 0, Lsn.of(9000))).isFalse();
-        assertThat(Candidates.hasDiverged(null, 1, Lsn.of(9000))).isFalse();
+        assertThat(Eligibility.hasDiverged(history, 1, Lsn.of(900))).isFalse();
+        assertThat(Eligibility.hasDiverged(history, 1, Lsn.of(901))).isTrue();
+        assertThat(Eligibility.hasDiverged(history, 2, Lsn.of(2000))).isFalse();
+        assertThat(Eligibility.hasDiverged(history, 2, Lsn.of(2001))).isTrue();
+        assertThat(Eligibility.hasDiverged(history, 3, Lsn.of(9000))).isFalse();
+        assertThat(Eligibility.hasDiverged(history, 0, Lsn.of(9000))).isFalse();
+        assertThat(Eligibility.hasDiverged(null, 1, Lsn.of(9000))).isFalse();
     }
 
     // ---- synchronous

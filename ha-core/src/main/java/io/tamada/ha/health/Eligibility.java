@@ -1,0 +1,176 @@
+package io.tamada.ha.health;
+
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.TimelineHistory;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Says whether a member can be promoted, and why not. The components after the settings describe
+/// the leader that the member would replace.
+///
+/// @param lagMax how many bytes the member may be behind `position`
+/// @param timeline 0 if unknown
+public record Eligibility(
+        ClusterView view,
+        ClusterSettings settings,
+        Lsn position,
+        long lagMax,
+        int timeline,
+        Lineage lineage) {
+
+    /// Orders eligible members: the most WAL first, then the highest priority.
+    public static final Comparator<Answered> BEST_FIRST =
+            Comparator.comparing(Answered::position)
+                    .thenComparingInt(a -> a.tags().failoverPriority())
+                    .reversed();
+
+    /// Measures against what the last leader published, as an election does.
+    public static Eligibility of(ClusterView view, ClusterSettings settings) {
+        return new Eligibility(
+                view,
+                settings,
+                view.status().optime(),
+                settings.maximumLagOnFailover(),
+                view.timeline(),
+                view.status().lineage());
+    }
+
+    /// Measures against a leader that is running, and may not have published its state yet.
+    public Eligibility toReplace(Lsn now, long behindMax, int on, Lineage history) {
+        return new Eligibility(view, settings, now, behindMax, Math.max(timeline, on), history);
+    }
+
+    /// Whether synchronous replication is both configured and recorded in the DCS.
+    public boolean isSynchronous() {
+        return settings.replication().isSynchronous() && view.sync().value().isActive();
+    }
+
+    /// Also true just after quorum mode is turned off. Until the leader rewrites the key, a quorum
+    /// is needed to find commits that a quorum acknowledged.
+    public boolean needsQuorum() {
+        return isSynchronous()
+                && (settings.replication().isQuorum() || view.sync().value().quorum() > 0);
+    }
+
+    /// Whether the member is missing from the failsafe list that is in effect.
+    public boolean isOutOfFailsafe(MemberName name) {
+        FailsafeList list = view.failsafe().value();
+        return settings.failsafe() != FailsafeMode.OFF && !list.isEmpty() && !list.includes(name);
+    }
+
+    /// Returns the first objection for one of the given reasons; null if there is none.
+    public @Nullable Objection first(MemberName name, PeerAnswer answer, Set<Reason> among) {
+        return objections(name, answer, among).findFirst().orElse(null);
+    }
+
+    /// Returns every objection to the member; empty if it can be promoted.
+    public List<Objection> objections(MemberName name, PeerAnswer answer) {
+        return objections(name, answer, Set.of(Reason.values())).toList();
+    }
+
+    private Stream<Objection> objections(MemberName name, PeerAnswer answer, Set<Reason> among) {
+        return among.stream()
+                .sorted()
+                .mapMulti((reason, found) -> {
+                    String sentence =
+                            switch (answer) {
+                                case Answered a -> check(reason, name, a);
+                                case PeerAnswer.Silent(String why, _) ->
+                                        reason == Reason.UNREACHABLE
+                                                ? "is unreachable: " + why
+                                                : null;
+                            };
+                    if (sentence != null) {
+                        found.accept(new Objection(reason, sentence));
+                    }
+                });
+    }
+
+    private @Nullable String check(Reason reason, MemberName name, Answered a) {
+        int on = a.timeline() == null ? 0 : a.timeline().value();
+        long lag = position.minus(a.position());
+        // Only a primary maintains the history in the DCS, so it is outdated in a standby cluster.
+        boolean history = !settings.isStandbyCluster();
+        return switch (reason) {
+            case NOFAILOVER -> a.tags().noFailover() ? "is tagged nofailover" : null;
+            case OBSTACLE -> a.watchdogFailed() ? "cannot be promoted: " + obstacles(a) : null;
+            case NOT_IN_FAILSAFE -> isOutOfFailsafe(name) ? "is not in the failsafe list" : null;
+            case NOT_SYNCHRONOUS ->
+                    isSynchronous() && !view.sync().value().includes(name)
+                            ? "is not a synchronous standby, so it may lack committed transactions"
+                            : null;
+            case NO_WAL -> receivesWal(view.member(name)) ? null : "receives no WAL";
+            case LAG ->
+                    lag > lagMax
+                            ? "is "
+                                    + lag
+                                    + " bytes behind the leader"
+                                    + (lagMax > 0 ? ", which exceeds maximum_lag_on_failover" : "")
+                            : null;
+            case OTHER_PROMOTION ->
+                    lineage.conflictsWith(a.lineage())
+                            ? "has the same timeline number from another promotion"
+                            : null;
+            // A server promoted from an old timeline may reuse a number, which would hide the
+            // divergence. `check_timeline` also excludes servers whose timeline is unknown.
+            case OLD_TIMELINE ->
+                    history && on < timeline && (on > 0 || settings.checkTimeline())
+                            ? "is on %s, behind the cluster timeline %s"
+                                    .formatted(
+                                            on > 0 ? "timeline " + on : "an unknown timeline",
+                                            timeline)
+                            : null;
+            case DIVERGED ->
+                    history && hasDiverged(view.history(), on, a.position())
+                            ? "has WAL on timeline "
+                                    + on
+                                    + " that is not part of the cluster history"
+                            : null;
+            case UNREACHABLE -> null;
+        };
+    }
+
+    /// Returns why the member reports `watchdog_failed`. Patroni and older releases do not say.
+    public static String obstacles(Answered a) {
+        List<String> known = a.obstacles().stream().sorted().map(PromotionObstacle::text).toList();
+        return known.isEmpty()
+                ? "it has no usable watchdog or storage, or its data has diverged"
+                : String.join("; ", known);
+    }
+
+    /// Whether the member streams, or restores from the archive because its tags ask for that.
+    public static boolean receivesWal(@Nullable MemberStatus member) {
+        return member != null
+                && ("streaming".equals(member.replicationState())
+                        || (member.tags().noStream() && member.replicationState() != null));
+    }
+
+    /// Whether the position lies beyond the point at which the cluster left that timeline.
+    ///
+    /// @param timeline 0 if unknown
+    public static boolean hasDiverged(@Nullable TimelineHistory history, int timeline, Lsn at) {
+        if (history == null || timeline == 0) {
+            return false;
+        }
+        for (TimelineHistory.Switch end : history.switches()) {
+            if (end.parent().value() >= timeline) {
+                return end.parent().value() > timeline || at.isAfter(end.at());
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,38 @@
+package io.tamada.ha.health;
+
+import java.util.Locale;
+
+/// A reason why a member cannot be promoted.
+///
+/// @param sentence continues the member's name, as in `receives no WAL`
+public record Objection(Reason reason, String sentence) {
+
+    /// The kinds of objection, in the order in which they are reported.
+    public enum Reason {
+        /// Its agent or its PostgreSQL server does not respond.
+        UNREACHABLE,
+        /// It is tagged `nofailover`, or its `failover_priority` is 0.
+        NOFAILOVER,
+        /// It reports a [io.tamada.ha.model.PromotionObstacle].
+        OBSTACLE,
+        /// In failsafe mode, only members whose consent the primary needs may be promoted.
+        NOT_IN_FAILSAFE,
+        /// It is not in `/sync`. In quorum mode, enough voters can make up for that.
+        NOT_SYNCHRONOUS,
+        /// It receives no WAL. An election ignores this, because the source is gone by then.
+        NO_WAL,
+        /// It is too far behind.
+        LAG,
+        /// One of its timeline numbers stands for another promotion than the leader's.
+        OTHER_PROMOTION,
+        /// It has not reached the cluster's timeline.
+        OLD_TIMELINE,
+        /// It has WAL beyond the point at which the cluster left its timeline.
+        DIVERGED;
+
+        /// Returns the name under which it is published.
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}
