@@ -35,6 +35,7 @@ public final class ClusterCodec {
             case DcsEntry.History(TimelineHistory history) ->
                     Json.compact(HistoryCodec.encode(history));
             case DcsEntry.Failsafe(FailsafeList list) -> Json.compact(FailsafeCodec.encode(list));
+            case DcsEntry.Upgrade(ConfigDocument document) -> Json.compact(document.root());
             case DcsEntry.Member(var status) -> Json.compact(MemberCodec.encode(status));
         };
     }

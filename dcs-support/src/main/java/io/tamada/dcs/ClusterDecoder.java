@@ -96,8 +96,12 @@ public final class ClusterDecoder {
                 yield view -> view.initialization(read);
             }
             case CONFIG -> {
-                Versioned<ConfigDocument> config = versioned(config(text, problems), entry);
+                Versioned<ConfigDocument> config = versioned(document(entry, problems), entry);
                 yield view -> view.config(config);
+            }
+            case UPGRADE -> {
+                Versioned<ConfigDocument> upgrade = versioned(document(entry, problems), entry);
+                yield view -> view.upgrade(upgrade);
             }
             case LEADER -> {
                 LeaderKey leader = leader(entry, problems);
@@ -137,11 +141,12 @@ public final class ClusterDecoder {
         return value == null ? null : new Versioned<>(value, entry.revision());
     }
 
-    private static @Nullable ConfigDocument config(String text, List<String> problems) {
+    private static @Nullable ConfigDocument document(
+            KeyValueStore.Entry entry, List<String> problems) {
         try {
-            return ConfigDocument.of(Json.parseObject(text));
+            return ConfigDocument.of(Json.parseObject(entry.value()));
         } catch (JsonException e) {
-            problems.add("config: " + e.getMessage());
+            problems.add(entry.key() + ": " + e.getMessage());
             return null;
         }
     }

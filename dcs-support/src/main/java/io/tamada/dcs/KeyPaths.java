@@ -102,7 +102,10 @@ public final class KeyPaths {
             case DcsKey.Single.SYNC -> WakeUps.Hint.SYNC;
             case DcsKey.Single.STATUS -> WakeUps.Hint.STATUS;
             case DcsKey.Member _ -> WakeUps.Hint.MEMBERS;
-            case DcsKey.Single.INITIALIZE, DcsKey.Single.HISTORY, DcsKey.Single.FAILSAFE ->
+            case DcsKey.Single.INITIALIZE,
+                    DcsKey.Single.HISTORY,
+                    DcsKey.Single.FAILSAFE,
+                    DcsKey.Single.UPGRADE ->
                     WakeUps.Hint.OTHER;
             case null -> key.equals(LEGACY_OPTIME) ? WakeUps.Hint.STATUS : WakeUps.Hint.OTHER;
         };

@@ -291,6 +291,8 @@ public abstract class DcsContract {
             FailsafeList failsafe =
                     new FailsafeList(Map.of(A, "http://a/patroni"), Duration.ofSeconds(30));
             Revision listed = write(store, new DcsEntry.Failsafe(failsafe));
+            ConfigDocument upgrade = ConfigDocument.of(Map.of("phase", "preparing"));
+            Revision recorded = write(store, new DcsEntry.Upgrade(upgrade));
             write(store, member(A));
 
             ClusterView view = view(store);
@@ -301,6 +303,7 @@ public abstract class DcsContract {
             assertThat(view.failover()).isEqualTo(new Versioned<>(failover, requested));
             assertThat(view.history()).isEqualTo(history);
             assertThat(view.failsafe()).isEqualTo(new Versioned<>(failsafe, listed));
+            assertThat(view.upgrade()).isEqualTo(new Versioned<>(upgrade, recorded));
             assertThat(view.members()).isEqualTo(Map.of(A, member(A).status()));
         }
 

@@ -38,7 +38,7 @@ record Layout(String prefix, boolean endpoints) {
     /// The object that holds an entry.
     String object(DcsKey.Single key) {
         return switch (key) {
-            case INITIALIZE, CONFIG, HISTORY -> prefix + "-config";
+            case INITIALIZE, CONFIG, HISTORY, UPGRADE -> prefix + "-config";
             case LEADER, STATUS, FAILSAFE -> endpoints ? prefix : prefix + "-leader";
             case SYNC -> prefix + "-sync";
             case FAILOVER -> prefix + "-failover";
@@ -50,7 +50,7 @@ record Layout(String prefix, boolean endpoints) {
     /// @param text the value as in other DCS types; null to remove it
     Map<String, @Nullable String> annotations(DcsKey.Single key, @Nullable String text) {
         return switch (key) {
-            case INITIALIZE, CONFIG, HISTORY, FAILSAFE, LEADER -> {
+            case INITIALIZE, CONFIG, HISTORY, FAILSAFE, LEADER, UPGRADE -> {
                 Map<String, @Nullable String> one = new LinkedHashMap<>();
                 one.put(KeyPaths.key(key), text);
                 yield one;
@@ -103,7 +103,7 @@ record Layout(String prefix, boolean endpoints) {
             return null;
         }
         return switch (key) {
-            case INITIALIZE, CONFIG, HISTORY, FAILSAFE, LEADER -> {
+            case INITIALIZE, CONFIG, HISTORY, FAILSAFE, LEADER, UPGRADE -> {
                 String text = object.annotations().get(KeyPaths.key(key));
                 yield text == null ? null : shared(KeyPaths.key(key), text, object);
             }

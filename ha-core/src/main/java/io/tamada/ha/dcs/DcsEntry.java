@@ -72,6 +72,14 @@ public sealed interface DcsEntry {
         }
     }
 
+    /// The `/upgrade` key: the record of a major upgrade. The engine does not read it.
+    record Upgrade(ConfigDocument document) implements DcsEntry {
+        @Override
+        public DcsKey key() {
+            return DcsKey.UPGRADE;
+        }
+    }
+
     /// A member key. It expires with the member's DCS session.
     record Member(MemberStatus status) implements DcsEntry {
         @Override

@@ -14,7 +14,8 @@ public sealed interface DcsKey {
         SYNC,
         FAILOVER,
         HISTORY,
-        FAILSAFE
+        FAILSAFE,
+        UPGRADE
     }
 
     record Member(MemberName name) implements DcsKey {}
@@ -27,6 +28,7 @@ public sealed interface DcsKey {
     DcsKey FAILOVER = Single.FAILOVER;
     DcsKey HISTORY = Single.HISTORY;
     DcsKey FAILSAFE = Single.FAILSAFE;
+    DcsKey UPGRADE = Single.UPGRADE;
 
     static DcsKey member(MemberName name) {
         return new Member(name);

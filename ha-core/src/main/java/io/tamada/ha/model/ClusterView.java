@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param history the timeline history; null if the key is missing or invalid
 /// @param failsafe the members whose consent keeps the primary running while the DCS is unreachable
 /// @param problems one message, with the key, for each invalid value in the DCS
+/// @param upgrade the record of the last major upgrade; null if the key is missing or invalid
 public record ClusterView(
         Initialization initialization,
         @Nullable Versioned<ConfigDocument> config,
@@ -29,7 +30,8 @@ public record ClusterView(
         @Nullable Versioned<FailoverRequest> failover,
         @Nullable TimelineHistory history,
         Versioned<FailsafeList> failsafe,
-        java.util.List<String> problems) {
+        java.util.List<String> problems,
+        @Nullable Versioned<ConfigDocument> upgrade) {
 
     /// The revision of a key that does not exist.
     public static final Revision ABSENT = new Revision("");
@@ -39,6 +41,32 @@ public record ClusterView(
     public ClusterView {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
         problems = java.util.List.copyOf(problems);
+    }
+
+    /// Creates a view without the record of an upgrade.
+    public ClusterView(
+            Initialization initialization,
+            @Nullable Versioned<ConfigDocument> config,
+            LeaderKey leader,
+            Map<MemberName, MemberStatus> members,
+            ClusterStatus status,
+            Versioned<SyncState> sync,
+            @Nullable Versioned<FailoverRequest> failover,
+            @Nullable TimelineHistory history,
+            Versioned<FailsafeList> failsafe,
+            java.util.List<String> problems) {
+        this(
+                initialization,
+                config,
+                leader,
+                members,
+                status,
+                sync,
+                failover,
+                history,
+                failsafe,
+                problems,
+                null);
     }
 
     public @Nullable MemberStatus member(MemberName name) {
@@ -96,6 +124,7 @@ public record ClusterView(
         b.history = history;
         b.failsafe = failsafe;
         b.problems = problems;
+        b.upgrade = upgrade;
         return b;
     }
 
@@ -111,6 +140,8 @@ public record ClusterView(
         private @Nullable TimelineHistory history;
         private Versioned<FailsafeList> failsafe = new Versioned<>(FailsafeList.EMPTY, ABSENT);
         private java.util.List<String> problems = java.util.List.of();
+
+        private @Nullable Versioned<ConfigDocument> upgrade;
 
         private Builder() {}
 
@@ -194,6 +225,11 @@ public record ClusterView(
             return this;
         }
 
+        public Builder upgrade(@Nullable Versioned<ConfigDocument> value) {
+            upgrade = value;
+            return this;
+        }
+
         public ClusterView build() {
             return new ClusterView(
                     initialization,
@@ -205,7 +241,8 @@ public record ClusterView(
                     failover,
                     history,
                     failsafe,
-                    problems);
+                    problems,
+                    upgrade);
         }
     }
 }

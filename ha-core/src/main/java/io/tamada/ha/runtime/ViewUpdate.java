@@ -33,6 +33,8 @@ final class ViewUpdate {
                     next.failover(request == null ? null : new Versioned<>(request, revision));
             case DcsEntry.History(var history) -> next.history(history);
             case DcsEntry.Failsafe(var list) -> next.failsafe(new Versioned<>(list, revision));
+            case DcsEntry.Upgrade(var document) ->
+                    next.upgrade(new Versioned<>(document, revision));
             case DcsEntry.Member(var status) -> next.member(status);
         }
         return next.build();
@@ -52,6 +54,7 @@ final class ViewUpdate {
                     case FAILOVER ->
                             next.failover((Versioned<io.tamada.ha.model.FailoverRequest>) null);
                     case HISTORY -> next.history(null);
+                    case UPGRADE -> next.upgrade(null);
                     case FAILSAFE ->
                             next.failsafe(new Versioned<>(FailsafeList.EMPTY, ClusterView.ABSENT));
                 }

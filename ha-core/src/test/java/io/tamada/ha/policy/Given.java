@@ -854,6 +854,7 @@ final class Given {
                     v.failover(request == null ? null : new Versioned<>(request, revision));
             case DcsEntry.History(var history) -> v.history(history);
             case DcsEntry.Failsafe(var list) -> v.failsafe(new Versioned<>(list, revision));
+            case DcsEntry.Upgrade(var document) -> v.upgrade(new Versioned<>(document, revision));
             case DcsEntry.Member(var status) -> v.member(status);
         };
     }
