@@ -5,6 +5,7 @@ import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
@@ -18,6 +19,8 @@ import io.tamada.ha.runtime.WakeUpQueue;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ public final class HaAgentBuilder {
     private ConfigDocument config = ConfigDocument.EMPTY;
     private JournalSink journal = JournalSink.NONE;
     private String software = "tamada";
+    private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
 
     HaAgentBuilder() {}
 
@@ -121,6 +125,12 @@ public final class HaAgentBuilder {
         return this;
     }
 
+    /// Adds a source of alarms. It is called in every HA cycle and must return immediately.
+    public HaAgentBuilder problems(Supplier<List<Problem>> source) {
+        problems.add(source);
+        return this;
+    }
+
     /// Builds the agent without starting it.
     ///
     /// @throws IllegalStateException if a required component is missing
@@ -137,6 +147,7 @@ public final class HaAgentBuilder {
                 mailboxes != null ? mailboxes.get() : new WakeUpQueue(clock, Duration.ofSeconds(1));
         LeaseKeeper keeper =
                 new LeaseKeeper(dcs, clock, ClusterSettings.of(config).timings().ttl());
+        List<Supplier<List<Problem>>> sources = List.copyOf(problems);
         EngineContext context =
                 new EngineContext(
                         needed(scope, "scope"),
@@ -153,7 +164,8 @@ public final class HaAgentBuilder {
                         boxes,
                         policy,
                         journal,
-                        config);
+                        config,
+                        () -> sources.stream().flatMap(source -> source.get().stream()).toList());
         return new HaAgent(context, me, software);
     }
 

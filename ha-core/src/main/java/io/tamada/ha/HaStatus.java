@@ -1,5 +1,6 @@
 package io.tamada.ha;
 
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lineage;
@@ -13,6 +14,7 @@ import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 ///   failsafe consent, or a standby that gave consent
 /// @param watchdogFailed whether the member cannot be promoted; members of all versions understand
 ///   this
-/// @param alarm a problem that needs an operator, with the action to take; null if there is none
+/// @param alarm the alarms as one text; null if there are none
 /// @param generation the lease whose end caused the WAL receiver to be stopped, which makes the WAL
 ///   position final; null while the position can still advance
 /// @param task the title of the running task; null if there is none
@@ -53,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// @param turnTimes the time spent in previous cycles
 /// @param lineage the history of the local data
 /// @param obstacles the reasons for `watchdogFailed`
+/// @param alarms the problems that need an operator, causes before their consequences
 public record HaStatus(
         String scope,
         MemberSettings member,
@@ -82,11 +85,13 @@ public record HaStatus(
         Map<String, Long> decisionsByRule,
         TurnTimes turnTimes,
         Lineage lineage,
-        Set<PromotionObstacle> obstacles) {
+        Set<PromotionObstacle> obstacles,
+        List<Alarm> alarms) {
 
     public HaStatus {
         decisionsByRule = Map.copyOf(decisionsByRule);
         obstacles = Set.copyOf(obstacles);
+        alarms = List.copyOf(alarms);
     }
 
     /// Creates a snapshot without a lineage and obstacles.
@@ -147,7 +152,8 @@ public record HaStatus(
                 decisionsByRule,
                 turnTimes,
                 Lineage.UNKNOWN,
-                Set.of());
+                Set.of(),
+                Alarm.parse(null, alarm));
     }
 
     /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.

@@ -21,6 +21,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
@@ -32,6 +33,7 @@ import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -195,6 +197,11 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     private boolean isClosed() {
         return state != NameState.UNIQUE;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return store.problems();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.StorageFault;
@@ -328,6 +329,11 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public List<String> problems() {
+        return currentProblems().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> currentProblems() {
         return Stream.of(
                         memory.taskProblems.current(),
                         checkpoint.problems(),

@@ -7,9 +7,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.Alarm;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Problems;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
@@ -188,7 +188,9 @@ class DivergedTimelinesTest {
 
         s.ends(new Fault.PowerOff("b"));
         DecisionLog.Entry refusal = s.awaitDecision("b", Rule.DIVERGED_FOR_GOOD);
-        assertThat(Alarm.of(refusal.seen(), refusal.step().memory())).contains("tamadactl reinit");
+        assertThat(Problems.of(refusal.seen(), refusal.step().memory()))
+                .asString()
+                .contains("tamadactl reinit");
         s.passTtls(3);
         assertThat(s.postgres("b").phase()).isEqualTo(Phase.DOWN);
         assertThat(s.data("b").branch()).isSameAs(lost);

@@ -8,7 +8,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.policy.Alarm;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.SystemTime;
@@ -70,7 +70,9 @@ class AlarmTest {
             var _ = standby.request(new OperatorRequest.Reinitialize(false, false));
 
             Eventually.await("an alarm", () -> standby.status().alarm() != null);
-            assertThat(standby.status().alarm()).startsWith(Alarm.NOT_COPIED).contains(REFUSAL);
+            assertThat(standby.status().alarm())
+                    .startsWith(MemberStatus.NOT_COPIED)
+                    .contains(REFUSAL);
             assertThat(standby.status().postgres()).isInstanceOf(LocalPostgres.Standby.class);
         }
     }

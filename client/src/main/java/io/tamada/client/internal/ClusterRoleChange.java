@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.StandbySource;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -100,10 +101,11 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                     && previous.isRunning()) {
                 String done = "Cluster %s is %sd".formatted(access.dcs().name(), verb());
                 access.progress().step(done);
-                String alarm = previous.alarm();
-                return isDemotion() && alarm != null && alarm.contains(MemberStatus.NOT_ARCHIVED)
-                        ? new OperationResult(Outcome.REFUSED, alarm)
-                        : new OperationResult(Outcome.DONE, done);
+                return previous.alarms().stream()
+                        .filter(alarm -> isDemotion() && alarm.is(AlarmCode.NOT_ARCHIVED))
+                        .map(alarm -> new OperationResult(Outcome.REFUSED, alarm.text()))
+                        .findFirst()
+                        .orElse(new OperationResult(Outcome.DONE, done));
             }
         }
         return new OperationResult(

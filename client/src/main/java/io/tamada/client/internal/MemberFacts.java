@@ -4,6 +4,7 @@ import io.tamada.client.ClientException;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
@@ -146,7 +147,14 @@ public record MemberFacts(
         return task() == null || detail == null ? task() : task() + ", " + detail;
     }
 
-    /// The member's alarm; null for none.
+    /// The member's current alarms.
+    public List<Alarm> alarms() {
+        return Alarm.parse(
+                document.get("tamada") instanceof Map<?, ?> own ? own.get("alarms") : null,
+                alarm());
+    }
+
+    /// The alarms as one text; null for none.
     public @Nullable String alarm() {
         return own("alarm");
     }

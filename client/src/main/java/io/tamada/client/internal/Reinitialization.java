@@ -2,9 +2,9 @@ package io.tamada.client.internal;
 
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.policy.Alarm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -89,11 +89,10 @@ public record Reinitialization(ClusterAccess access) {
 
     /// A member whose clone failed also returns to running, with its old data.
     private static OperationResult end(MemberFacts facts) {
-        String alarm = facts.alarm();
-        return alarm != null && alarm.startsWith(Alarm.NOT_COPIED)
+        return facts.alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))
                 ? new OperationResult(
                         Outcome.REFUSED,
-                        "Failed: reinitialize for member " + facts.name() + ": " + alarm)
+                        "Failed: reinitialize for member " + facts.name() + ": " + facts.alarm())
                 : new OperationResult(
                         Outcome.DONE, "Reinitialize is completed on: " + facts.name());
     }

@@ -1,7 +1,9 @@
 package io.tamada.ha.dcs;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
+import java.util.List;
 import java.util.Optional;
 
 /// A client of the distributed configuration store (DCS) for one cluster (scope).
@@ -71,6 +73,12 @@ public interface DistributedConfigStore extends AutoCloseable {
     ///
     /// @throws IllegalArgumentException if a value is invalid; nothing is changed then
     default void reload(ConfigDocument section) {}
+
+    /// Returns what the backend fails to maintain beside the keys, such as a service entry. They
+    /// are published as alarms. Returns immediately.
+    default List<Problem> problems() {
+        return List.of();
+    }
 
     /// Sends hints about changes until the subscription is closed.
     Subscription watch(WakeUps wakeUps);

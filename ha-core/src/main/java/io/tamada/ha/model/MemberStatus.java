@@ -54,6 +54,9 @@ public record MemberStatus(
     /// The field name for [#alarm].
     public static final String ALARM = "alarm";
 
+    /// The field name for [#alarms].
+    public static final String ALARMS = "alarms";
+
     /// The field name for [#lacksWal].
     public static final String MISSING_WAL = "missing_wal";
 
@@ -78,25 +81,29 @@ public record MemberStatus(
     /// The field name for [#waitsForLease].
     public static final String WAITS_FOR_LEASE = "waits_for_lease";
 
-    /// The prefix of the alarm for a demoted cluster whose last WAL was not archived. Other
-    /// processes match this text.
+    /// How [AlarmCode#NOT_ARCHIVED] begins. Earlier releases match this text.
     public static final String NOT_ARCHIVED = "the shutdown checkpoint was not archived";
 
-    /// Part of the alarm for a standby that should receive WAL but does not. Used to recognize that
-    /// alarm.
+    /// How [AlarmCode#STANDBY_WITHOUT_WAL] begins. Earlier releases match this text.
     public static final String NO_WAL = "the standby receives no WAL";
 
-    /// The prefix of the alarm for data that has diverged from the leader. Other members match this
-    /// text.
+    /// How [AlarmCode#DATA_DIVERGED] begins. Earlier releases match this text.
     public static final String DIVERGED = "the data has diverged";
+
+    /// How [AlarmCode#REINIT_FAILED] begins. Earlier releases match this text.
+    public static final String NOT_COPIED = "the data could not be copied anew";
 
     /// Returns the progress of a long task, such as a base backup; null if none is published.
     public @Nullable String progress() {
         return extra.at(PROGRESS) instanceof String text && !text.isBlank() ? text : null;
     }
 
-    /// Returns a problem that needs an operator, with the action to take; null if none is
-    /// published.
+    /// Returns the member's current alarms.
+    public List<Alarm> alarms() {
+        return Alarm.parse(extra.at(ALARMS), alarm());
+    }
+
+    /// Returns the alarms as one text; null if there are none.
     public @Nullable String alarm() {
         return extra.at(ALARM) instanceof String text && !text.isBlank() ? text : null;
     }

@@ -1,9 +1,11 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SlotNames;
 import java.time.Duration;
@@ -77,7 +79,7 @@ final class ApplicationNameConflicts {
     }
 
     /// @return null if no name conflict is detected
-    static @Nullable String alarm(Observation seen, SenderMemory memory) {
+    static @Nullable Problem problem(Observation seen, SenderMemory memory) {
         Set<MemberName> names =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                                 && seen.settings().replication().isSynchronous()
@@ -85,9 +87,11 @@ final class ApplicationNameConflicts {
                         : Set.of();
         return names.isEmpty()
                 ? null
-                : "another client replicates under the application_name of "
-                        + names
-                        + ", which therefore cannot be a synchronous standby; find the client in pg_stat_replication and rename it";
+                : AlarmCode.APPLICATION_NAME_IN_USE.problem(
+                        "another client replicates under the application_name of "
+                                + names
+                                + ", which therefore cannot be a synchronous standby",
+                        "find the client in pg_stat_replication and rename it");
     }
 
     private static Set<MemberName> names(ClusterView view) {

@@ -110,7 +110,7 @@ final class Candidates {
         Objection found =
                 checkLag ? eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG)) : null;
         if (found == null && !d.standbyCluster()) {
-            String branch = Alarm.ofOtherBranch(d.seen, d.memory.rewind, d.memory.lastHealthy);
+            String branch = Problems.ofOtherBranch(d.seen, d.memory.rewind, d.memory.lastHealthy);
             if (branch != null) {
                 return branch;
             }

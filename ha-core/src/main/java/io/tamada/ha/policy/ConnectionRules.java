@@ -1,7 +1,9 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
@@ -91,33 +93,34 @@ public final class ConnectionRules {
     }
 
     /// Returns the alarm for failing connections; null while they succeed.
-    public static @Nullable String alarm(Observation seen) {
+    public static @Nullable Problem problem(Observation seen) {
         ServerHealth.ConnectionFailure failure = lasting(seen);
         if (failure == null) {
             return null;
         }
-        String detail = " (" + failure.detail() + "); ";
+        String detail = " (" + failure.detail() + ")";
         return switch (failure.cause()) {
             case LOGIN_REFUSED ->
-                    "the agent cannot log in to PostgreSQL"
-                            + detail
-                            + "correct postgresql.authentication.superuser or pg_hba, then reload the agent";
+                    AlarmCode.LOGIN_REFUSED.problem(
+                            "the agent cannot log in to PostgreSQL" + detail,
+                            "correct postgresql.authentication.superuser or pg_hba, then reload the agent");
             case NO_FREE_CONNECTION ->
-                    "all connection slots of PostgreSQL are in use"
-                            + detail
-                            + "terminate idle sessions, or increase max_connections or superuser_reserved_connections";
+                    AlarmCode.NO_FREE_CONNECTION.problem(
+                            "all connection slots of PostgreSQL are in use" + detail,
+                            "terminate idle sessions, or increase max_connections or superuser_reserved_connections");
             case OVERLOADED ->
-                    "PostgreSQL is too busy to accept connections in time"
-                            + detail
-                            + "reduce the load; overload does not trigger a failover";
+                    AlarmCode.OVERLOADED.problem(
+                            "PostgreSQL is too busy to accept connections in time" + detail,
+                            "reduce the load; overload does not trigger a failover");
             case MONITORING_FAILS ->
-                    "the agent cannot monitor PostgreSQL, which may still be serving clients"
-                            + detail
-                            + "check the PostgreSQL log, and run tamadactl restart or tamadactl failover if clients also fail";
+                    AlarmCode.MONITORING_FAILS.problem(
+                            "the agent cannot monitor PostgreSQL, which may still be serving clients"
+                                    + detail,
+                            "check the PostgreSQL log, and run tamadactl restart or tamadactl failover if clients also fail");
             case NOT_ACCEPTING ->
-                    "PostgreSQL accepts no new connections"
-                            + detail
-                            + (seen.settings().paused()
+                    AlarmCode.NOT_ACCEPTING.problem(
+                            "PostgreSQL accepts no new connections" + detail,
+                            seen.settings().paused()
                                     ? "restart it, or resume the cluster"
                                     : "wait up to primary_start_timeout for an automatic restart or failover, or run: tamadactl failover");
         };

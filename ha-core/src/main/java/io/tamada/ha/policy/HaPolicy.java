@@ -2,6 +2,7 @@ package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ScheduledRestart;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,9 +45,9 @@ public final class HaPolicy {
             return d.step(routine);
         }
         Waits.holds(d, hold.rule());
-        String lacking = Alarm.ofMissingWal(seen, d.memory.clonedForWalNanos);
+        Problem lacking = Problems.ofMissingWal(seen, d.memory.clonedForWalNanos);
         if (lacking != null) {
-            d.because("ALARM: " + lacking);
+            d.because("ALARM: " + lacking.text());
         }
         return d.step(shortened(d, hold));
     }

@@ -45,7 +45,7 @@ final class InterruptedWorkRules {
         }
         Upstream source = Upstreams.authority(d, view, view.leaderName());
         boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
-        if (available && !d.paused() && Alarm.mayCloneAfterFailure(d.seen)) {
+        if (available && !d.paused() && Problems.mayCloneAfterFailure(d.seen)) {
             return RewindRules.reinitialize(
                     d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
         }

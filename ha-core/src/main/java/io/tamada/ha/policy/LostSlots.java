@@ -1,9 +1,11 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Values;
@@ -78,18 +80,17 @@ final class LostSlots {
     }
 
     /// @return null if no slot is lost
-    static @Nullable String alarm(Observation seen) {
+    static @Nullable Problem problem(Observation seen) {
         Set<String> lost =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                         ? kept(seen, view)
                         : Set.of();
         return lost.isEmpty()
                 ? null
-                : "logical slots "
-                        + lost
-                        + " have lost their position; resynchronize their consumers, then drop and create"
-                        + " the slots on the primary, or set "
-                        + OPTION
-                        + " in their definition";
+                : AlarmCode.LOGICAL_SLOT_LOST.problem(
+                        "logical slots " + lost + " have lost their position",
+                        "resynchronize their consumers, then drop and create the slots on the primary, or set "
+                                + OPTION
+                                + " in their definition");
     }
 }

@@ -15,10 +15,10 @@ public final class Obstacles {
         if (!seen.watchdogHealthy()) {
             found.add(PromotionObstacle.WATCHDOG);
         }
-        if (Alarm.ofStorage(seen) != null) {
+        if (Problems.ofStorage(seen) != null) {
             found.add(PromotionObstacle.STORAGE);
         }
-        if (Alarm.ofOtherBranch(seen, memory) != null) {
+        if (Problems.ofOtherBranch(seen, memory) != null) {
             found.add(PromotionObstacle.DIVERGED);
         }
         if (seen.lease() == null && ConnectionRules.refusesClients(seen)) {

@@ -3,6 +3,7 @@ package io.tamada.ha.policy;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
@@ -77,7 +78,7 @@ final class RewindRules {
             case Divergence.Diverged(String reason, boolean rewindable) -> {
                 d.memory.rewind =
                         new RewindState.Needed(
-                                reason, rewindable && !Alarm.isOnLaterTimeline(d.seen));
+                                reason, rewindable && !Problems.isOnLaterTimeline(d.seen));
                 yield null;
             }
             case Divergence.Undecided(String problem) -> undecided(d, problem);
@@ -117,14 +118,14 @@ final class RewindRules {
     private static @Nullable Decision repair(
             DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
         String reason = needed.reason();
-        if (Alarm.isOnLaterTimeline(d.seen)) {
+        if (Problems.isOnLaterTimeline(d.seen)) {
             alarm(d);
             return d.hold(Rule.NEWER_TIMELINE_KEPT);
         }
         if (needed.isForGood()) {
             return sameNumberedBranch(d, source, reason);
         }
-        if (Alarm.canRewind(d.seen)) {
+        if (Problems.canRewind(d.seen)) {
             if (d.seen.task()
                     instanceof
                     TaskView.Ended(PostgresTask.Rewind _, TaskResult.Failed(String problem, _))) {
@@ -136,7 +137,7 @@ final class RewindRules {
             }
             return d.begin(Rule.REWIND, new PostgresTask.Rewind(source), reason);
         }
-        if (Alarm.mayCloneDiverged(d.seen)) {
+        if (Problems.mayCloneDiverged(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
         alarm(d);
@@ -147,7 +148,7 @@ final class RewindRules {
     /// would corrupt the data. This member must therefore be reinitialized before it follows the
     /// leader.
     private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
-        if (Alarm.mayCloneUnrewindable(d.seen)) {
+        if (Problems.mayCloneUnrewindable(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
         return refuseToFollow(d, reason);
@@ -160,7 +161,7 @@ final class RewindRules {
 
     private static @Nullable Decision afterFailure(
             DecisionContext d, Upstream source, String problem) {
-        if (Alarm.mayCloneAfterFailure(d.seen)) {
+        if (Problems.mayCloneAfterFailure(d.seen)) {
             return reinitialize(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
         }
         alarm(d);
@@ -181,9 +182,9 @@ final class RewindRules {
     }
 
     private static void alarm(DecisionContext d) {
-        String alarm = Alarm.of(d.seen, d.memory.rewind);
+        Problem alarm = Problems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
-            d.because("ALARM: " + alarm);
+            d.because("ALARM: " + alarm.text());
         }
     }
 }

@@ -1,9 +1,12 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import java.time.Duration;
@@ -96,12 +99,12 @@ public final class StarvedStandby {
     private static boolean isStreaming(MemberStatus member) {
         return member.isRunning()
                 && "streaming".equals(member.replicationState())
-                && member.alarm() == null;
+                && member.alarms().stream().allMatch(a -> a.severity() == Alarm.Severity.WARNING);
     }
 
     /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
     /// briefly.
-    public static @Nullable String alarm(Observation seen, Memory memory) {
+    public static @Nullable Problem problem(Observation seen, Memory memory) {
         Long since = memory.stream().starvedSinceNanos();
         if (since == null
                 || seen.now() - since < Waits.alarmAfter(seen).toNanos()
@@ -119,10 +122,8 @@ public final class StarvedStandby {
                 error != null
                         ? " (" + error + ")"
                         : standby.isStreaming() ? " (the connection is open but idle)" : "";
-        return MemberStatus.NO_WAL
-                + " from "
-                + source
-                + cause
-                + "; check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream";
+        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
+                MemberStatus.NO_WAL + " from " + source + cause,
+                "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
     }
 }

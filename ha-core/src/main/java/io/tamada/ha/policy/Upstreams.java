@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -45,7 +46,7 @@ final class Upstreams {
     private static boolean hasDiverged(ClusterView view, MemberStatus member) {
         return Timelines.isOffLeadersBranch(view, member.lineage(), member.position())
                 || (member.isRunning()
-                        && String.valueOf(member.alarm()).startsWith(MemberStatus.DIVERGED));
+                        && member.alarms().stream().anyMatch(a -> a.is(AlarmCode.DATA_DIVERGED)));
     }
 
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a

@@ -1,16 +1,17 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,7 @@ public final class Waits {
 
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
     /// or has waited only briefly.
-    public static @Nullable String alarm(Observation seen, Step step) {
+    public static @Nullable Problem problem(Observation seen, Step step) {
         ServerHealth.Progress progress = seen.health().progress();
         if (progress != null) {
             return ofWork(seen, progress);
@@ -107,20 +108,25 @@ public final class Waits {
                 && !(view.initialization() instanceof Initialization.Absent)) {
             return hasMemberWithData(view, seen.me().name())
                     ? ofNoLeader(step)
-                    : "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap;"
-                            + " start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER";
+                    : AlarmCode.NO_MEMBER_HAS_DATA.problem(
+                            "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
+                            "start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER");
         }
         return switch (rule.topic()) {
             case NOBODY_LEADS -> ofNoLeader(step);
-            case THE_STORE_IS_SILENT -> step.says() + "; restore the connection to the DCS";
+            case THE_STORE_IS_SILENT ->
+                    AlarmCode.DCS_UNREACHABLE.problem(
+                            step.says(), "restore the connection to the DCS");
             case DIVERGENCE ->
-                    String.join(
-                                    "; ",
-                                    step.because().isEmpty()
-                                            ? List.of(step.says())
-                                            : step.because())
-                            + "; check that the replication role can connect to the leader";
-            default -> step.says() + "; check the agent log and the PostgreSQL log on this member";
+                    AlarmCode.LONG_WAIT.problem(
+                            step.because().isEmpty()
+                                    ? step.says()
+                                    : String.join("; ", step.because()),
+                            "check that the replication role can connect to the leader");
+            default ->
+                    AlarmCode.LONG_WAIT.problem(
+                            step.says(),
+                            "check the agent log and the PostgreSQL log on this member");
         };
     }
 
@@ -130,13 +136,13 @@ public final class Waits {
                 .anyMatch(member -> !member.role().equals(MemberRole.UNINITIALIZED.text()));
     }
 
-    private static String ofNoLeader(Step step) {
-        return "the cluster has no leader ("
-                + step.says()
-                + "); start a member that can be promoted, or choose one with: tamadactl failover";
+    private static Problem ofNoLeader(Step step) {
+        return AlarmCode.NO_LEADER.problem(
+                "the cluster has no leader (" + step.says() + ")",
+                "start a member that can be promoted, or choose one with: tamadactl failover");
     }
 
-    private static @Nullable String ofWork(Observation seen, ServerHealth.Progress progress) {
+    private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
         Duration start = seen.settings().primaryStartTimeout();
         boolean leads = seen.lease() != null;
         if (progress.stalled().compareTo(leads ? alarmAfter(seen) : clamp(start, IDLE_MAX)) >= 0) {
@@ -146,17 +152,20 @@ public final class Waits {
                             : seen.postgres() instanceof LocalPostgres.Stopping
                                     ? "the shutdown"
                                     : "recovery";
-            return work
-                    + " makes no progress; check the logs to see what "
-                    + progress.subject()
-                    + " is waiting for"
-                    + (leads ? "" : ", or start over with: tamadactl reinit --force");
+            return AlarmCode.NO_PROGRESS.problem(
+                    work + " makes no progress",
+                    "check the logs to see what "
+                            + progress.subject()
+                            + " is waiting for"
+                            + (leads ? "" : ", or start over with: tamadactl reinit --force"));
         }
         return leads
                         && seen.postgres() instanceof LocalPostgres.Starting starting
                         && starting.elapsed().compareTo(start) > 0
                         && !start.isZero()
-                ? "recovery has exceeded primary_start_timeout but continues because it is making progress; wait for it, or run: tamadactl failover"
+                ? AlarmCode.SLOW_RECOVERY.problem(
+                        "recovery has exceeded primary_start_timeout but continues because it is making progress",
+                        "wait for it, or run: tamadactl failover")
                 : null;
     }
 }

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
@@ -47,9 +48,15 @@ public interface PostgresControl extends AutoCloseable {
         return ServerHealth.UNKNOWN;
     }
 
-    /// Returns messages about problems that need not stop the server, such as a rejected setting.
-    /// They are published as alarms, so each should state the action to take. Returns immediately.
+    /// Returns problems as text. One that is not among [#currentProblems] is published as
+    /// [io.tamada.ha.model.AlarmCode#OTHER]. Returns immediately.
     default List<String> problems() {
+        return List.of();
+    }
+
+    /// Returns the problems that need not stop the server, such as a rejected setting. They are
+    /// published as alarms. Returns immediately.
+    default List<Problem> currentProblems() {
         return List.of();
     }
 

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
@@ -54,6 +55,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public List<String> problems() {
         return server.problems();
+    }
+
+    @Override
+    public List<Problem> currentProblems() {
+        return server.currentProblems();
     }
 
     @Override

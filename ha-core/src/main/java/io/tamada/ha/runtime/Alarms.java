@@ -1,9 +1,12 @@
 package io.tamada.ha.runtime;
 
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.policy.Alarm;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.ConnectionRules;
 import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Problems;
 import io.tamada.ha.policy.StarvedStandby;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
@@ -11,20 +14,27 @@ import io.tamada.ha.policy.Waits;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles the alarm that a member publishes, and logs it when it changes. Used only by the
+/// Assembles the alarms that a member publishes, and logs them when they change. Used only by the
 /// engine thread.
 final class Alarms {
 
     /// How long a failed reinitialization is reported. The member may work correctly without it.
     private static final Duration FAILED_COPY = Duration.ofHours(1);
 
-    /// The maximum number of server problems in an alarm. The log has all of them.
-    private static final int PROBLEMS_MAX = 3;
+    /// The maximum number of alarms with one code. The log of their source has all of them.
+    private static final int SAME_CODE_MAX = 10;
+
+    /// The same for the text.
+    private static final int TEXTS_MAX = 3;
 
     /// The minimum interval for logging the same alarm, which may recur with each retry.
     private static final Duration LOG_AGAIN = Duration.ofMinutes(1);
@@ -33,6 +43,7 @@ final class Alarms {
 
     private final System.Logger log;
     private @Nullable FailedCopy failedCopy;
+    private Map<AlarmCode, Instant> since = Map.of();
     private String logged = "";
     private long loggedNanos;
 
@@ -59,36 +70,31 @@ final class Alarms {
 
     /// Lists causes before their consequences.
     ///
-    /// @param problems the problems that the PostgreSQL control reports
-    /// @return null if there is no alarm
-    @Nullable String of(
-            Observation seen, Step step, LocalPostgres postgres, List<String> problems) {
-        List<String> all = new ArrayList<>();
+    /// @param reported the problems that PostgreSQL's control, the DCS and other sources report
+    List<Alarm> of(Observation seen, Step step, LocalPostgres postgres, List<Problem> reported) {
+        List<Problem> all = new ArrayList<>();
         add(all, ofFailedCopy(seen, postgres));
-        add(all, Alarm.of(seen, step.memory()));
-        add(all, ConnectionRules.alarm(seen));
+        all.addAll(Problems.of(seen, step.memory()));
+        add(all, ConnectionRules.problem(seen));
         boolean explained = !all.isEmpty();
-        // A problem that prevents startup is already included.
-        String named = String.join("; ", all);
-        List<String> more = problems.stream().filter(p -> !named.contains(p)).toList();
-        all.addAll(more.subList(0, Math.min(more.size(), PROBLEMS_MAX)));
-        if (more.size() > PROBLEMS_MAX) {
-            all.add("and " + (more.size() - PROBLEMS_MAX) + " more in the log");
+        reported.forEach(problem -> add(all, problem));
+        add(all, explained ? null : Waits.problem(seen, step));
+        add(all, StarvedStandby.problem(seen, step.memory()));
+        Map<AlarmCode, Instant> before = since;
+        since = new HashMap<>();
+        List<Alarm> alarms = new ArrayList<>();
+        for (Problem problem : all) {
+            Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
+            alarms.add(
+                    problem.since(
+                            since.computeIfAbsent(
+                                    problem.code(), code -> before.getOrDefault(code, now))));
         }
-        add(all, explained ? null : Waits.alarm(seen, step));
-        add(all, StarvedStandby.alarm(seen, step.memory()));
-        if (all.isEmpty()) {
-            return null;
+        String text = text(alarms);
+        if (text != null) {
+            log(text, seen.now());
         }
-        String alarm = String.join("; ", all);
-        log(alarm, seen.now());
-        return alarm;
-    }
-
-    private static void add(List<String> all, @Nullable String alarm) {
-        if (alarm != null) {
-            all.add(alarm);
-        }
+        return alarms;
     }
 
     private void log(String alarm, long now) {
@@ -101,15 +107,40 @@ final class Alarms {
         }
     }
 
-    private @Nullable String ofFailedCopy(Observation seen, LocalPostgres postgres) {
+    /// Returns the alarms as one text; null if there are none.
+    static @Nullable String text(List<Alarm> alarms) {
+        Map<String, Integer> counts = new HashMap<>();
+        List<String> texts = new ArrayList<>();
+        for (Alarm alarm : alarms) {
+            if (counts.merge(alarm.code(), 1, Integer::sum) <= TEXTS_MAX) {
+                texts.add(alarm.text());
+            }
+        }
+        if (texts.size() < alarms.size()) {
+            texts.add("and " + (alarms.size() - texts.size()) + " more in the log");
+        }
+        return texts.isEmpty() ? null : String.join("; ", texts);
+    }
+
+    /// Omits a problem that an earlier one quotes, as a failed start quotes its cause.
+    private static void add(List<Problem> all, @Nullable Problem problem) {
+        if (problem != null
+                && all.stream().noneMatch(other -> other.message().contains(problem.message()))
+                && all.stream().filter(other -> other.code().equals(problem.code())).count()
+                        < SAME_CODE_MAX) {
+            all.add(problem);
+        }
+    }
+
+    private @Nullable Problem ofFailedCopy(Observation seen, LocalPostgres postgres) {
         FailedCopy failed = failedCopy;
         if (failed == null) {
             return null;
         }
         if (postgres instanceof LocalPostgres.NoData) {
-            return Alarm.ofMissingCopy(failed.problem());
+            return Problems.ofMissingCopy(failed.problem());
         }
         boolean recent = seen.now() - failed.atNanos() < FAILED_COPY.toNanos();
-        return failed.asked() && recent ? Alarm.ofFailedCopy(seen, failed.problem()) : null;
+        return failed.asked() && recent ? Problems.ofFailedCopy(seen, failed.problem()) : null;
     }
 }

@@ -215,10 +215,11 @@ public final class Engine {
         tasks.cancel();
         requests.refuseAll("the agent is shutting down");
         awaitTask();
+        close(context.watchdog()::close);
+        // A control may still read the DCS while it closes.
+        close(context.postgres()::close);
         close(context.peers()::close);
         close(context.store()::close);
-        close(context.watchdog()::close);
-        close(context.postgres()::close);
         ended.complete(code);
     }
 

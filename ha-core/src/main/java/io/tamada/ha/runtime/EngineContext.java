@@ -5,6 +5,7 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.Mailbox;
@@ -13,6 +14,7 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
 ///
 /// @param mailboxes creates mailboxes for threads that wait for the engine
 /// @param ownConfig the initial configuration: the cached one, or else the bootstrap configuration
+/// @param problems reports problems other than those of the DCS and of PostgreSQL
 public record EngineContext(
         String scope,
         MemberName name,
@@ -35,4 +38,5 @@ public record EngineContext(
         Supplier<Mailbox> mailboxes,
         Function<Observation, Step> policy,
         JournalSink journal,
-        ConfigDocument ownConfig) {}
+        ConfigDocument ownConfig,
+        Supplier<List<Problem>> problems) {}

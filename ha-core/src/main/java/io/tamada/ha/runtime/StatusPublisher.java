@@ -6,6 +6,8 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -17,14 +19,15 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.policy.Alarm;
 import io.tamada.ha.policy.DuplicateName;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Obstacles;
+import io.tamada.ha.policy.Problems;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.SteppingDown;
 import io.tamada.ha.policy.StoreAnswer;
@@ -35,6 +38,7 @@ import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +260,14 @@ final class StatusPublisher {
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();
         }
+        List<Problem> reported = new ArrayList<>(context.postgres().currentProblems());
+        context.postgres().problems().stream()
+                .filter(text -> reported.stream().noneMatch(known -> known.text().equals(text)))
+                .toList()
+                .forEach(text -> reported.add(AlarmCode.OTHER.problem(text, "")));
+        reported.addAll(context.store().problems());
+        reported.addAll(context.problems().get());
+        List<Alarm> current = alarms.of(seen, step, postgres, reported);
         return new HaStatus(
                 context.scope(),
                 seen.me(),
@@ -282,7 +294,7 @@ final class StatusPublisher {
                 observer.expiryNanos(),
                 memory.consentUntilNanos() != 0 || promiseRuns(seen),
                 !obstacles.isEmpty(),
-                alarms.of(seen, step, observer.postgres(), context.postgres().problems()),
+                Alarms.text(current),
                 last.generation(),
                 task instanceof TaskView.Running(var running, _, _) ? running.title() : null,
                 tasks.detail(),
@@ -293,7 +305,8 @@ final class StatusPublisher {
                 journal.counts(),
                 last.times(),
                 seen.data().lineage().recent(),
-                obstacles);
+                obstacles,
+                current);
     }
 
     private boolean promiseRuns(Observation seen) {
@@ -347,6 +360,7 @@ final class StatusPublisher {
         own.put(MemberStatus.SOFTWARE, software);
         if (now.alarm() != null) {
             own.put(MemberStatus.ALARM, now.alarm());
+            own.put(MemberStatus.ALARMS, now.alarms().stream().map(Alarm::document).toList());
         }
         if (!seen.data().location().isEmpty()) {
             own.put(MemberStatus.LOCATION, String.join(" ", new TreeSet<>(seen.data().location())));
@@ -357,7 +371,7 @@ final class StatusPublisher {
         Timeline timeline = now.postgres().timeline();
         boolean aboutToRun =
                 now.postgres().running() == null
-                        && Alarm.of(seen, memory) == null
+                        && Problems.of(seen, memory).isEmpty()
                         && !now.watchdogFailed();
         if (timeline != null && aboutToRun) {
             own.put(MemberStatus.DATA_TIMELINE, timeline.value());

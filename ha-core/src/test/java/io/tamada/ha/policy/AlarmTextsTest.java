@@ -8,6 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import java.time.Duration;
@@ -20,29 +21,31 @@ class AlarmTextsTest {
 
     private static final Duration LONG = Duration.ofHours(1);
 
-    private static void assertAlarm(@Nullable String alarm, String problem, String action) {
-        assertThat(alarm).containsSubsequence(problem, "; ", action);
+    private static void assertAlarm(@Nullable Problem alarm, String problem, String action) {
+        assertThat(alarm).isNotNull();
+        assertThat(alarm.message()).contains(problem);
+        assertThat(alarm.remedy()).contains(action);
     }
 
-    private static @Nullable String alarm(Given member) {
+    private static @Nullable Problem alarm(Given member) {
         Observation seen = member.observation();
-        return Alarm.of(seen, seen.memory());
+        return Problems.of(seen, seen.memory()).getFirst();
     }
 
-    private static @Nullable String afterWaiting(Given member) {
+    private static @Nullable Problem afterWaiting(Given member) {
         Step step =
                 member.remember(m ->
                                 m.waitingSinceNanos = member.observation().now() - LONG.toNanos())
                         .turn()
                         .last();
-        return Waits.alarm(member.observation(), step);
+        return Waits.problem(member.observation(), step);
     }
 
     @Test
     void failed_copies() {
-        assertAlarm(Alarm.ofMissingCopy("refused"), "refused", "fix the cause");
+        assertAlarm(Problems.ofMissingCopy("refused"), "refused", "fix the cause");
         assertAlarm(
-                Alarm.ofFailedCopy(given().observation(), "refused"),
+                Problems.ofFailedCopy(given().observation(), "refused"),
                 "refused",
                 "tamadactl reinit");
     }
@@ -51,8 +54,8 @@ class AlarmTextsTest {
     void a_server_that_cannot_run() {
         assertAlarm(
                 alarm(given().storage(new StorageFault("disk full; free space", true, LONG))),
-                "disk full",
-                "free space");
+                "disk full; free space",
+                "repair the storage");
         assertAlarm(
                 alarm(
                         given().postgres(
@@ -97,7 +100,7 @@ class AlarmTextsTest {
                         case NOT_ACCEPTING -> "tamadactl failover";
                     };
             assertAlarm(
-                    ConnectionRules.alarm(given().connectionsFail(cause, LONG).observation()),
+                    ConnectionRules.problem(given().connectionsFail(cause, LONG).observation()),
                     "PostgreSQL",
                     action);
         }
@@ -134,6 +137,7 @@ class AlarmTextsTest {
                 afterWaiting(given().nobodyLeads().noData()), "no leader", "tamadactl failover");
         assertThat(afterWaiting(given().noData().without("b").without("c")))
                 .as("the leader has no member key yet")
+                .asString()
                 .doesNotContain("tamadactl remove");
     }
 
@@ -144,6 +148,6 @@ class AlarmTextsTest {
         Observation seen =
                 standby.remember(m -> m.stream = new StreamMemory(Lsn.ZERO, since, since, null))
                         .observation();
-        assertAlarm(StarvedStandby.alarm(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
+        assertAlarm(StarvedStandby.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
     }
 }

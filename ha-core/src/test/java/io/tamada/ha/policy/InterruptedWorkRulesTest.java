@@ -31,7 +31,8 @@ class InterruptedWorkRulesTest {
     void half_rewound_data_is_not_started_and_raises_an_alarm() {
         Given member = halfRewound();
         Turn turn = member.turn().holds(Rule.HALF_REWOUND);
-        assertThat(Alarm.of(member.observation(), turn.memory()))
+        assertThat(Problems.of(member.observation(), turn.memory()))
+                .asString()
                 .contains("pg_rewind was interrupted", "reinit");
         halfRewound().storeSilent().turn().holds(Rule.STORE_SILENT);
     }

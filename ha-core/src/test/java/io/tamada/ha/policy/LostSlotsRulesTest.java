@@ -72,7 +72,8 @@ class LostSlotsRulesTest {
 
         assertThat(plan(turn).wanted()).doesNotContainKey("feed");
         assertThat(primary.view.status().slots()).containsEntry("feed", Lsn.ZERO);
-        assertThat(Alarm.of(primary.observation(), turn.memory()))
+        assertThat(Problems.of(primary.observation(), turn.memory()))
+                .asString()
                 .contains("[feed] have lost their position");
         assertThat(plan(primary.turn()).wanted()).doesNotContainKey("feed");
     }

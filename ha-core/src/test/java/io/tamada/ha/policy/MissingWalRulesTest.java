@@ -50,7 +50,7 @@ class MissingWalRulesTest {
 
     private static String alarm(Given given) {
         Observation seen = given.observation();
-        return String.valueOf(Alarm.of(seen, seen.memory()));
+        return String.valueOf(Problems.of(seen, seen.memory()));
     }
 
     @Test

@@ -312,7 +312,8 @@ class PromotionIdentityRulesTest {
                                         false));
 
         Turn turn = standby.turn().never(Rule.FOLLOW).holds(Rule.DIVERGED_FOR_GOOD);
-        assertThat(Alarm.of(standby.observation(), turn.memory()))
+        assertThat(Problems.of(standby.observation(), turn.memory()))
+                .asString()
                 .contains("different promotions", "tamadactl reinit");
     }
 

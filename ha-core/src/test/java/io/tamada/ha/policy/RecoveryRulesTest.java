@@ -13,6 +13,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -389,7 +390,10 @@ class RecoveryRulesTest {
 
     private static @Nullable String alarm(Given given, RewindState state) {
         Observation seen = given.rewind(state).observation();
-        return Alarm.of(seen, seen.memory());
+        return Problems.of(seen, seen.memory()).stream()
+                .map(Problem::text)
+                .findFirst()
+                .orElse(null);
     }
 
     @Test

@@ -38,7 +38,9 @@ class ServerHealthRulesTest {
             Given leader = leader().unresponsive(true, HOUR).connectionsFail(cause, HOUR);
 
             leader.turn().holds(Rule.UNRESPONSIVE).passes(Rule.GUARD);
-            assertThat(ConnectionRules.alarm(leader.observation())).contains("the error");
+            assertThat(ConnectionRules.problem(leader.observation()))
+                    .asString()
+                    .contains("the error");
         }
     }
 
@@ -163,7 +165,8 @@ class ServerHealthRulesTest {
     void a_stalled_copy_raises_an_alarm_and_is_cancelled_when_its_source_is_gone() {
         Given member = given().noData().running(CLONE).stalledFor(HOUR);
         Step step = member.turn().holds(Rule.TASK_RUNS).last();
-        assertThat(Waits.alarm(member.observation(), step))
+        assertThat(Waits.problem(member.observation(), step))
+                .asString()
                 .contains("makes no progress", "reinit --force");
 
         member.without("c").turn().cancels(Rule.COPY_STALLED);
@@ -182,11 +185,12 @@ class ServerHealthRulesTest {
     @Test
     void a_wait_that_lasts_raises_an_alarm_with_its_cause() {
         Given member = given().nobodyLeads().tag("nofailover", true);
-        assertThat(Waits.alarm(member.observation(), member.turn().last())).isNull();
+        assertThat(Waits.problem(member.observation(), member.turn().last())).isNull();
 
         Step step = member.later(Given.TTL).turn().last();
 
-        assertThat(Waits.alarm(member.observation(), step))
+        assertThat(Waits.problem(member.observation(), step))
+                .asString()
                 .contains("no leader", "not allowed to promote", "tamadactl failover");
     }
 

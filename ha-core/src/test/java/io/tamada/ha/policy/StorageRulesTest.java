@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -72,8 +73,10 @@ class StorageRulesTest {
     @Test
     void a_detached_server_has_one_alarm() {
         Observation seen = detached(given().iLead(), true).observation();
-        assertThat(Alarm.ofStorage(seen)).isEqualTo(DETACHED.problem());
-        assertThat(ConnectionRules.alarm(seen)).isNull();
+        assertThat(Problems.ofStorage(seen))
+                .extracting(Problem::message)
+                .isEqualTo(DETACHED.problem());
+        assertThat(ConnectionRules.problem(seen)).isNull();
     }
 
     @Test
@@ -130,9 +133,11 @@ class StorageRulesTest {
     @Test
     void operators_and_other_members_are_told() {
         Observation seen = given().iLead().primary().storage(FULL).observation();
-        assertThat(Alarm.of(seen, seen.memory())).isEqualTo("the disk is full");
+        assertThat(Problems.of(seen, seen.memory()))
+                .extracting(Problem::message)
+                .contains("the disk is full");
         Observation stall =
                 given().primary().storage(silentFor(Duration.ofSeconds(1))).observation();
-        assertThat(Alarm.of(stall, stall.memory())).isNull();
+        assertThat(Problems.of(stall, stall.memory())).isEmpty();
     }
 }

@@ -67,7 +67,8 @@ class SyncGuaranteeRulesTest {
         assertThat(turn.wrote(Rule.SYNC_KEY_VOID)).isEqualTo(NOBODY);
         assertThat(turn.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(MemberName.RESERVED));
-        assertThat(Alarm.of(primary.observation(), turn.memory()))
+        assertThat(Problems.of(primary.observation(), turn.memory()))
+                .asString()
                 .contains("application_name of [b]");
     }
 

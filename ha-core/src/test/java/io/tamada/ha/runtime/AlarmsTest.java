@@ -3,6 +3,8 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.ScriptedStore;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
@@ -21,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +43,17 @@ class AlarmsTest {
     @Test
     void the_published_alarm_is_logged() {
         assertThat(cycle(0, "the disk is full", "a slot is lost"))
-                .isEqualTo("the disk is full; a slot is lost");
-        assertThat(lines).containsExactly("WARNING ALARM: the disk is full; a slot is lost");
+                .startsWith("the disk is full; ")
+                .endsWith("; a slot is lost");
+        assertThat(lines)
+                .containsExactly(
+                        "WARNING ALARM: " + cycle(0, "the disk is full", "a slot is lost"));
     }
 
     @Test
     void an_alarm_that_differs_only_in_a_number_is_logged_once_a_minute() {
         for (int second = 30; second < 100; second += 10) {
-            assertThat(cycle(second, "blocked for " + second + " s")).contains(second + " s");
+            assertThat(cycle(second, null, "blocked for " + second + " s")).contains(second + " s");
         }
         assertThat(lines)
                 .containsExactly(
@@ -62,7 +69,30 @@ class AlarmsTest {
                         "WARNING ALARM: slot node2 is lost", "WARNING ALARM: slot node3 is lost");
     }
 
+    @Test
+    void all_alarms_are_published_each_with_its_own_start() {
+        assertThat(alarms(10, "the disk is full")).hasSize(1);
+        assertThat(alarms(20, "the disk is full", "a slot is lost"))
+                .extracting(Alarm::code, Alarm::since)
+                .containsExactly(
+                        Tuple.tuple("storage_fault", Instant.ofEpochSecond(10)),
+                        Tuple.tuple("other", Instant.ofEpochSecond(20)));
+        assertThat(alarms(30, null)).isEmpty();
+        assertThat(alarms(40, "the disk is full"))
+                .extracting(Alarm::since)
+                .containsExactly(Instant.ofEpochSecond(40));
+    }
+
+    @Test
+    void many_problems_of_one_kind_are_bounded() {
+        assertThat(alarms(0, null, "a b c d e f g h i j k l".split(" "))).hasSize(10);
+    }
+
     private @Nullable String cycle(int second, @Nullable String storageFault, String... problems) {
+        return Alarms.text(alarms(second, storageFault, problems));
+    }
+
+    private List<Alarm> alarms(int second, @Nullable String storageFault, String... problems) {
         LocalPostgres postgres = new LocalPostgres.NoData(null);
         Observation seen =
                 new Observation(
@@ -86,13 +116,17 @@ class AlarmsTest {
                         Evidence.NONE,
                         Memory.EMPTY,
                         Duration.ofSeconds(second).toNanos(),
-                        Instant.EPOCH);
+                        Instant.ofEpochSecond(second));
         Step step =
                 new Step(
                         new Decision.Hold(Rule.FOLLOWS, Duration.ZERO),
                         Memory.EMPTY,
                         "waiting",
                         List.of());
-        return alarms.of(seen, step, postgres, List.of(problems));
+        return alarms.of(
+                seen,
+                step,
+                postgres,
+                Stream.of(problems).map(text -> AlarmCode.OTHER.problem(text, "")).toList());
     }
 }

@@ -19,6 +19,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,7 +151,8 @@ class LeaseRenewerTest {
                 Waiting::new,
                 new HaPolicy()::decide,
                 JournalSink.NONE,
-                ConfigDocument.EMPTY);
+                ConfigDocument.EMPTY,
+                List::of);
     }
 
     private void runFor(Duration duration) {

@@ -13,6 +13,7 @@ import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /// What is around an engine of which only a part is looked at: no server, no other members.
@@ -48,6 +49,7 @@ final class StubContext {
                 () -> mailbox,
                 policy,
                 JournalSink.NONE,
-                ConfigDocument.EMPTY);
+                ConfigDocument.EMPTY,
+                List::of);
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.pg.config;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
@@ -12,6 +13,7 @@ import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.sql.Pgpass;
@@ -193,8 +195,18 @@ public final class Configuration {
     }
 
     /// Returns the configuration problems, each with its remedy.
-    public List<String> problems() {
-        return Stream.concat(Stream.ofNullable(obstacle), problems.stream()).toList();
+    public List<Problem> problems() {
+        return Stream.concat(
+                        Stream.ofNullable(obstacle)
+                                .map(text ->
+                                        ServerAlarms.RESTART_WOULD_FAIL.problem(
+                                                text, "correct this before the next restart")),
+                        problems.stream()
+                                .map(text ->
+                                        ServerAlarms.SETTING_REJECTED.problem(
+                                                text,
+                                                "correct it with tamadactl edit-config or in the local file")))
+                .toList();
     }
 
     /// Returns why the running server would fail to restart; null if no problem is known.

@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
 import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.process.Command;
@@ -72,15 +73,17 @@ public final class Callbacks {
     /// Returns the problems of the most recent callbacks, for operators. Exit codes are ignored,
     /// because many scripts do not set them reliably. So are callbacks that are no longer
     /// configured.
-    public List<String> problems(ServerSettings settings) {
+    public List<Problem> problems(ServerSettings settings) {
         return Stream.of(ordinary, reloads)
                 .flatMap(lane -> lane.problem.stream())
                 .filter(problem -> settings.callbacks.get(problem.event().text()) != null)
-                .map(Problem::text)
+                .map(failure ->
+                        ServerAlarms.CALLBACK_FAILED.problem(
+                                failure.text(), "check the script, and that its work was done"))
                 .toList();
     }
 
-    private record Problem(Event event, String text) {}
+    private record Failure(Event event, String text) {}
 
     /// @param timeout the run time after which the callback is reported as a problem
     private record Call(Event event, Command command, Duration timeout) {
@@ -97,7 +100,7 @@ public final class Callbacks {
         private @Nullable Running running;
         private @Nullable Call waiting;
         private boolean busy;
-        private volatile Optional<Problem> problem = Optional.empty();
+        private volatile Optional<Failure> problem = Optional.empty();
 
         synchronized void put(Call call) {
             waiting = call;
@@ -145,7 +148,7 @@ public final class Callbacks {
 
         private void report(Call call, String what) {
             LOG.log(System.Logger.Level.WARNING, call + what);
-            problem = Optional.of(new Problem(call.event(), call + what));
+            problem = Optional.of(new Failure(call.event(), call + what));
         }
 
         private synchronized @Nullable Running next() {

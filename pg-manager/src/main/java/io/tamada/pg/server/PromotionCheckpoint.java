@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
@@ -71,12 +72,12 @@ public final class PromotionCheckpoint {
         changes.notifyListeners();
     }
 
-    public List<String> problems() {
+    public List<Problem> problems() {
         return stalled
                 ? List.of(
-                        "the checkpoint after the promotion is making no progress, and "
-                                + "pg_rewind on other members is waiting for it; check the "
-                                + "checkpointer process and the disks")
+                        ServerAlarms.CHECKPOINT_STALLED.problem(
+                                "the checkpoint after the promotion is making no progress, and pg_rewind on other members is waiting for it",
+                                "check the checkpointer process and the disks"))
                 : List.of();
     }
 

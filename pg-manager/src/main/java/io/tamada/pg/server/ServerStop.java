@@ -3,6 +3,7 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop.Mode;
 import io.tamada.ha.port.TaskProgress;
@@ -162,7 +163,7 @@ public final class ServerStop {
             ShutdownWatch watch = new ShutdownWatch(instance, time);
             instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
-            String notice = watch.notice();
+            Problem notice = watch.notice();
             memory.taskProblems.shutdownEnded(
                     notice == null
                             ? null

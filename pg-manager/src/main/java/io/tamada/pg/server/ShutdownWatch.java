@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
@@ -128,11 +129,13 @@ final class ShutdownWatch {
     }
 
     /// Returns a notice for operators; null if there is none.
-    @Nullable String notice() {
+    @Nullable Problem notice() {
         return disconnected.isEmpty()
                 ? null
-                : "the consumers of logical slots "
-                        + disconnected
-                        + " blocked the last shutdown and were disconnected; check that they confirm the changes they receive";
+                : ServerAlarms.SHUTDOWN_BLOCKED.problem(
+                        "the consumers of logical slots "
+                                + disconnected
+                                + " blocked the last shutdown and were disconnected",
+                        "check that they confirm the changes they receive");
     }
 }

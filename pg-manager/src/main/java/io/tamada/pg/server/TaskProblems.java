@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Objects;
@@ -11,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 public final class TaskProblems {
 
     /// A resolved problem that is still reported for some time.
-    record Notice(String problem, Deadline until) {}
+    record Notice(Problem problem, Deadline until) {}
 
     /// @param notArchived a demotion of the cluster could not archive its last WAL
     /// @param rewind why the last rewind must be retried
     /// @param shutdown what blocked the last shutdown
     private record State(
-            @Nullable String notArchived, @Nullable String rewind, @Nullable Notice shutdown) {}
+            @Nullable Problem notArchived, @Nullable Problem rewind, @Nullable Notice shutdown) {}
 
     private final AtomicReference<State> state = new AtomicReference<>(new State(null, null, null));
 
-    void archivingEnded(@Nullable String problem) {
+    void archivingEnded(@Nullable Problem problem) {
         state.updateAndGet(s -> new State(problem, s.rewind(), s.shutdown()));
     }
 
-    void rewindEnded(@Nullable String problem) {
+    void rewindEnded(@Nullable Problem problem) {
         state.updateAndGet(s -> new State(s.notArchived(), problem, s.shutdown()));
     }
 
@@ -38,7 +39,7 @@ public final class TaskProblems {
         state.updateAndGet(s -> new State(null, null, s.shutdown()));
     }
 
-    public List<String> current() {
+    public List<Problem> current() {
         State now = state.get();
         Notice notice = now.shutdown();
         return Stream.of(

@@ -1,9 +1,11 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -118,18 +120,19 @@ public final class Tasks {
         };
     }
 
-    private static @Nullable String rewindAlarm(PostgresInstance instance, TaskResult result) {
+    private static @Nullable Problem rewindAlarm(PostgresInstance instance, TaskResult result) {
         if (!(result instanceof TaskResult.Failed(String problem, boolean retry))) {
             return null;
         }
         if (retry) {
-            return "the data must be rewound, but "
-                    + problem
-                    + "; check that postgresql.authentication.rewind can log in to the "
-                    + "leader, or reinitialize this member";
+            return ServerAlarms.REWIND_FAILED.problem(
+                    "the data must be rewound, but " + problem,
+                    "check that postgresql.authentication.rewind can log in to the leader, or reinitialize this member");
         }
         // The alarm for half-rewound data does not know the cause.
-        return instance.intents.kind() == Intent.Kind.REWIND ? problem : null;
+        return instance.intents.kind() == Intent.Kind.REWIND
+                ? ServerAlarms.REWIND_FAILED.problem(problem, "reinitialize this member")
+                : null;
     }
 
     private TaskResult archiveLastWal(PostgresInstance instance, TaskProgress progress)
@@ -141,16 +144,14 @@ public final class Tasks {
         } catch (IOException e) {
             problem = e.toString();
         }
-        String alarm =
+        Problem alarm =
                 problem == null
                         ? null
-                        : MemberStatus.NOT_ARCHIVED
-                                + " ("
-                                + problem
-                                + "); archive the last WAL segments manually before promoting a "
-                                + "cluster that restores from the archive";
+                        : AlarmCode.NOT_ARCHIVED.problem(
+                                MemberStatus.NOT_ARCHIVED + " (" + problem + ")",
+                                "archive the last WAL segments manually before promoting a cluster that restores from the archive");
         memory.taskProblems.archivingEnded(alarm);
-        return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm, false);
+        return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm.text(), false);
     }
 
     private TaskResult start(

@@ -2,6 +2,7 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
@@ -44,6 +45,7 @@ public final class LiveJson {
         doc.put("failsafe_active", status.failsafeActive());
         doc.put("watchdog_failed", status.watchdogFailed());
         doc.put("alarm", status.alarm());
+        doc.put("alarms", status.alarms().stream().map(Alarm::document).toList());
         doc.put("configuration_problems", List.copyOf(status.settings().problems()));
         doc.put("version", ProductVersion.OWN);
         doc.put("pid", pid);

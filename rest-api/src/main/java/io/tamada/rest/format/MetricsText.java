@@ -2,12 +2,13 @@ package io.tamada.rest.format;
 
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.rest.ProductVersion;
 import java.time.Duration;
@@ -209,11 +210,11 @@ public final class MetricsText {
                 "tamada_alarm",
                 "1 while this member needs operator attention; GET /patroni gives the reason.",
                 status.alarm() != null);
-        String alarm = status.alarm();
+        alarms(status.alarms());
         gauge(
                 "tamada_standby_without_wal",
                 "1 while this standby should be receiving WAL but is not.",
-                alarm != null && alarm.contains(MemberStatus.NO_WAL));
+                status.alarms().stream().anyMatch(a -> a.is(AlarmCode.STANDBY_WITHOUT_WAL)));
         counter(
                 "tamada_journal_entries_total",
                 "Number of journal entries; consecutive HA cycles with the same result are one entry.",
@@ -230,6 +231,24 @@ public final class MetricsText {
                     ",rule=\"" + escaped(e.getKey()) + "\"",
                     Long.toString(e.getValue()));
         }
+    }
+
+    private void alarms(List<Alarm> alarms) {
+        String name = "tamada_alarm_active";
+        head(
+                name,
+                "1 for each kind of alarm that this member has, by code and severity.",
+                "",
+                "gauge");
+        alarms.stream()
+                .map(a ->
+                        ",code=\""
+                                + escaped(a.code())
+                                + "\",severity=\""
+                                + a.severity().text()
+                                + "\"")
+                .distinct()
+                .forEach(labels -> sample(name, labels, "1"));
     }
 
     private void turns(TurnTimes times) {

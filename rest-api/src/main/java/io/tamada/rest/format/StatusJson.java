@@ -2,6 +2,7 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -168,6 +169,7 @@ public final class StatusJson {
         result.put("decision", status.decision());
         if (status.alarm() != null) {
             result.put("alarm", status.alarm());
+            result.put("alarms", status.alarms().stream().map(Alarm::document).toList());
         }
         List<String> unproven = unprovenSlots(status.postgres().running());
         if (!unproven.isEmpty()) {

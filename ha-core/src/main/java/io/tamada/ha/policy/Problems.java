@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
@@ -7,77 +8,77 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Builds alarms: messages about problems that need an operator. Each states the problem and the
-/// action to take.
-public final class Alarm {
+/// Finds the problems of the local data and server.
+public final class Problems {
 
-    /// The prefix of the alarm for a failed reinitialization. Clients match this text.
-    public static final String NOT_COPIED = "the data could not be copied anew";
+    private Problems() {}
 
-    private Alarm() {}
-
-    /// Returns the alarm for a failed reinitialization that left the old data in place.
-    public static String ofFailedCopy(Observation seen, String problem) {
-        return NOT_COPIED + " (" + problem + "); fix the cause, then run: " + reinit(seen);
+    /// Returns the problem of a failed reinitialization that left the old data in place.
+    public static Problem ofFailedCopy(Observation seen, String problem) {
+        return AlarmCode.REINIT_FAILED.problem(
+                MemberStatus.NOT_COPIED + " (" + problem + ")",
+                "fix the cause, then run: " + reinit(seen));
     }
 
-    /// Returns the alarm for a failed copy into an empty data directory.
-    public static String ofMissingCopy(String problem) {
-        return "there is no data, because creating the replica failed ("
-                + problem
-                + "); fix the cause, and the agent will retry automatically";
+    /// Returns the problem of a failed copy into an empty data directory.
+    public static Problem ofMissingCopy(String problem) {
+        return AlarmCode.CLONE_FAILED.problem(
+                "there is no data, because creating the replica failed (" + problem + ")",
+                "fix the cause, and the agent will retry automatically");
     }
 
-    /// Returns the alarm of a member for as long as its cause persists.
+    /// Returns the problems that the agent will not resolve by itself, causes first.
     ///
     /// @param memory the state left by the last HA cycle
-    /// @return null if there is no problem, or the agent will resolve it
-    public static @Nullable String of(Observation seen, Memory memory) {
-        String storage = ofStorage(seen);
-        if (storage != null) {
-            return storage;
-        }
-        if (seen.data().interrupted() == DataFacts.Interrupted.REWIND
-                && !(seen.task() instanceof TaskView.Running)) {
-            return "pg_rewind was interrupted and left the data inconsistent; "
-                    + (mayCloneAfterFailure(seen)
-                            ? "make sure that a leader is running, and the agent will replace the data automatically"
-                            : "replace it with: " + reinit(seen));
-        }
-        String diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
-        if (diverged != null) {
-            return diverged;
-        }
-        String server = ofServer(seen.postgres());
-        if (server == null) {
-            server = LostSlots.alarm(seen);
-        }
-        if (server == null) {
-            server = ApplicationNameConflicts.alarm(seen, memory.senders());
-        }
-        return server != null ? server : ofMissingWal(seen, memory.clonedForWalNanos());
+    public static List<Problem> of(Observation seen, Memory memory) {
+        return Stream.of(
+                        ofStorage(seen),
+                        seen.data().interrupted() == DataFacts.Interrupted.REWIND
+                                        && !(seen.task() instanceof TaskView.Running)
+                                ? ofInterruptedRewind(seen)
+                                : seen.lease() == null ? of(seen, memory.rewind()) : null,
+                        ofServer(seen),
+                        LostSlots.problem(seen),
+                        ApplicationNameConflicts.problem(seen, memory.senders()),
+                        ofMissingWal(seen, memory.clonedForWalNanos()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static Problem ofInterruptedRewind(Observation seen) {
+        return AlarmCode.REWIND_INTERRUPTED.problem(
+                "pg_rewind was interrupted and left the data inconsistent",
+                mayCloneAfterFailure(seen)
+                        ? "make sure that a leader is running, and the agent will replace the data automatically"
+                        : "replace it with: " + reinit(seen));
     }
 
     /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
-    private static @Nullable String ofServer(LocalPostgres postgres) {
-        if (postgres instanceof LocalPostgres.NoData(String problem)) {
-            return problem;
+    private static @Nullable Problem ofServer(Observation seen) {
+        if (seen.postgres() instanceof LocalPostgres.NoData(String problem) && problem != null) {
+            return AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                    problem, "check postgresql.data_dir and its volume");
         }
-        return postgres instanceof LocalPostgres.Stopped stopped && stopped.lastFailure() != null
-                ? "PostgreSQL does not start: "
-                        + stopped.lastFailure()
-                        + "; check the PostgreSQL log and fix the cause, and the agent will retry automatically"
+        return seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null
+                ? AlarmCode.START_FAILED.problem(
+                        "PostgreSQL does not start: " + stopped.lastFailure(),
+                        "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
                 : null;
     }
 
-    /// Returns the alarm for missing WAL; null if none is missing.
+    /// Returns the problem of missing WAL; null if none is missing.
     ///
     /// @param clonedNanos when the member was last reinitialized for this reason; null for never
-    static @Nullable String ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
+    static @Nullable Problem ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
         MissingWal missing = seen.missingWal();
         if (missing == null) {
             return null;
@@ -89,7 +90,7 @@ public final class Alarm {
                                 ? "wait for the agent to reinitialize this member automatically, or run: "
                                         + reinit(seen)
                                 : "reinitialize this member with: " + reinit(seen);
-        return missing.problem() + "; " + remedy;
+        return AlarmCode.WAL_MISSING.problem(missing.problem(), remedy);
     }
 
     /// Detects data that has diverged from the last leader although the timeline numbers do not
@@ -128,50 +129,50 @@ public final class Alarm {
     }
 
     /// Returns the storage problem; null if the storage is usable.
-    public static @Nullable String ofStorage(Observation seen) {
+    public static @Nullable Problem ofStorage(Observation seen) {
         StorageFault fault = seen.storage();
         return fault != null && fault.isCertain(seen.settings().timings().ttl())
-                ? fault.problem()
+                ? AlarmCode.STORAGE_FAULT.problem(
+                        fault.problem(), "repair the storage, and the member rejoins")
                 : null;
     }
 
-    static @Nullable String of(Observation seen, RewindState state) {
+    static @Nullable Problem of(Observation seen, RewindState state) {
         return switch (state) {
             case RewindState.Needed _ when isOnLaterTimeline(seen) ->
-                    "the data is on a later timeline than the leader and was kept; if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
-                            + reinit(seen);
+                    AlarmCode.DATA_ON_LATER_TIMELINE.problem(
+                            "the data is on a later timeline than the leader and was kept",
+                            "if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
+                                    + reinit(seen));
             case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
                     mayCloneUnrewindable(seen)
                             ? null
-                            : MemberStatus.DIVERGED
-                                    + " from the leader's ("
-                                    + reason
-                                    + "), and pg_rewind cannot detect the divergence; "
-                                    + reinitAdvice(seen);
+                            : diverged(
+                                    seen,
+                                    " ("
+                                            + reason
+                                            + "), and pg_rewind cannot detect the divergence");
             case RewindState.Needed(String reason, _) ->
                     canRewind(seen) || mayCloneDiverged(seen)
                             ? null
-                            : MemberStatus.DIVERGED
-                                    + " from the leader's ("
-                                    + reason
-                                    + "), and cannot be rewound: "
-                                    + obstacle(seen.me())
-                                    + "; "
-                                    + reinitAdvice(seen);
+                            : diverged(
+                                    seen,
+                                    " ("
+                                            + reason
+                                            + "), and cannot be rewound: "
+                                            + obstacle(seen.me()));
             case RewindState.Failed(String problem) ->
                     mayCloneAfterFailure(seen)
                             ? null
-                            : MemberStatus.DIVERGED
-                                    + " from the leader's, and pg_rewind failed ("
-                                    + problem
-                                    + "); "
-                                    + reinitAdvice(seen);
-            case RewindState.Unsuspected _,
-                    RewindState.Check _,
-                    RewindState.NotNeeded _,
-                    RewindState.Rewound _ ->
-                    null;
+                            : diverged(seen, ", and pg_rewind failed (" + problem + ")");
+            default -> null;
         };
+    }
+
+    private static Problem diverged(Observation seen, String detail) {
+        return AlarmCode.DATA_DIVERGED.problem(
+                MemberStatus.DIVERGED + " from the leader's" + detail,
+                "save any data you need, then reinitialize this member with: " + reinit(seen));
     }
 
     /// A failover never returns to an earlier timeline, so the leader may be the member that is
@@ -190,10 +191,6 @@ public final class Alarm {
         return me.useRewind()
                 ? "neither wal_log_hints nor data checksums are enabled"
                 : "postgresql.use_pg_rewind is off";
-    }
-
-    private static String reinitAdvice(Observation seen) {
-        return "save any data you need, then reinitialize this member with: " + reinit(seen);
     }
 
     private static String reinit(Observation seen) {

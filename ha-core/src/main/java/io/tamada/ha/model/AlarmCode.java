@@ -1,0 +1,50 @@
+package io.tamada.ha.model;
+
+import io.tamada.ha.model.Alarm.Severity;
+
+/// A kind of alarm. A module declares its own kinds as constants; those of the engine are here. The
+/// runbook has an entry for each.
+///
+/// @param id the name that programs read, in `snake_case`; it never changes
+public record AlarmCode(String id, Severity severity) {
+
+    public static final AlarmCode STORAGE_FAULT = critical("storage_fault");
+    public static final AlarmCode DATA_DIRECTORY_UNUSABLE = critical("data_directory_unusable");
+    public static final AlarmCode DATA_DIVERGED = critical("data_diverged");
+    public static final AlarmCode DATA_ON_LATER_TIMELINE = critical("data_on_later_timeline");
+    public static final AlarmCode REWIND_INTERRUPTED = critical("rewind_interrupted");
+    public static final AlarmCode WAL_MISSING = critical("wal_missing");
+    public static final AlarmCode CLONE_FAILED = critical("clone_failed");
+    public static final AlarmCode REINIT_FAILED = warning("reinit_failed");
+    public static final AlarmCode START_FAILED = critical("start_failed");
+    public static final AlarmCode LOGIN_REFUSED = critical("login_refused");
+    public static final AlarmCode NO_FREE_CONNECTION = critical("no_free_connection");
+    public static final AlarmCode OVERLOADED = warning("overloaded");
+    public static final AlarmCode MONITORING_FAILS = critical("monitoring_fails");
+    public static final AlarmCode NOT_ACCEPTING = critical("not_accepting_connections");
+    public static final AlarmCode NO_PROGRESS = critical("no_progress");
+    public static final AlarmCode SLOW_RECOVERY = critical("slow_recovery");
+    public static final AlarmCode NO_LEADER = critical("no_leader");
+    public static final AlarmCode NO_MEMBER_HAS_DATA = critical("no_member_has_data");
+    public static final AlarmCode DCS_UNREACHABLE = critical("dcs_unreachable");
+    public static final AlarmCode LONG_WAIT = critical("long_wait");
+    public static final AlarmCode STANDBY_WITHOUT_WAL = critical("standby_without_wal");
+    public static final AlarmCode APPLICATION_NAME_IN_USE = warning("application_name_in_use");
+    public static final AlarmCode LOGICAL_SLOT_LOST = warning("logical_slot_lost");
+    public static final AlarmCode NOT_ARCHIVED = warning("shutdown_checkpoint_not_archived");
+
+    /// Stands for an alarm whose source gives only a text.
+    public static final AlarmCode OTHER = warning("other");
+
+    public static AlarmCode warning(String id) {
+        return new AlarmCode(id, Severity.WARNING);
+    }
+
+    public static AlarmCode critical(String id) {
+        return new AlarmCode(id, Severity.CRITICAL);
+    }
+
+    public Problem problem(String message, String remedy) {
+        return new Problem(this, message, remedy);
+    }
+}

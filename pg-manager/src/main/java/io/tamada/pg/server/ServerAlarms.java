@@ -1,0 +1,16 @@
+package io.tamada.pg.server;
+
+import io.tamada.ha.model.AlarmCode;
+
+/// The kinds of alarm about the local server that only its manager knows.
+public final class ServerAlarms {
+
+    public static final AlarmCode REWIND_FAILED = AlarmCode.critical("rewind_failed");
+    public static final AlarmCode SHUTDOWN_BLOCKED = AlarmCode.warning("shutdown_blocked");
+    public static final AlarmCode CHECKPOINT_STALLED = AlarmCode.warning("checkpoint_stalled");
+    public static final AlarmCode RESTART_WOULD_FAIL = AlarmCode.warning("restart_would_fail");
+    public static final AlarmCode SETTING_REJECTED = AlarmCode.warning("setting_rejected");
+    public static final AlarmCode CALLBACK_FAILED = AlarmCode.warning("callback_failed");
+
+    private ServerAlarms() {}
+}
