@@ -9,6 +9,7 @@ module io.tamada.ha {
     exports io.tamada.ha.model;
     exports io.tamada.ha.policy;
     exports io.tamada.ha.port;
+    exports io.tamada.ha.reconcile;
     exports io.tamada.ha.time;
 
     uses io.tamada.ha.dcs.DcsProvider;

@@ -1,0 +1,128 @@
+package io.tamada.ha.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReconcilerTest {
+
+    private static final AlarmCode CODE = AlarmCode.warning("port_differs");
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private Duration now = Duration.ZERO;
+    private int wanted = 2;
+    private int actual = 1;
+
+    private final Reconciler ports =
+            new Reconciler(
+                    new TimeSource() {
+                        @Override
+                        public long nanos() {
+                            return now.toNanos();
+                        }
+
+                        @Override
+                        public Instant wall() {
+                            return Instant.EPOCH;
+                        }
+                    },
+                    CODE,
+                    GRACE,
+                    "free the port");
+
+    private boolean reconcile(Reconciler.Order order) throws InterruptedException {
+        return ports.reconcile(
+                "port", () -> actual == wanted ? null : "the port is not " + wanted, order);
+    }
+
+    @Test
+    void anOrderCountsWhenItsEffectIsObserved() throws Exception {
+        assertThat(reconcile(() -> null)).isFalse();
+        now = GRACE;
+        assertThat(ports.problems())
+                .containsExactly(CODE.problem("the port is not 2", "free the port"));
+
+        assertThat(
+                        reconcile(() -> {
+                            actual = wanted;
+                            return "the response was lost";
+                        }))
+                .isTrue();
+        assertThat(ports.problems()).isEmpty();
+    }
+
+    @Test
+    void aDifferenceThatLastsIsReportedWithTheLastError() throws Exception {
+        reconcile(() -> "refused");
+        now = GRACE.minusSeconds(1);
+        reconcile(() -> {
+            throw new IOException("address in use");
+        });
+        assertThat(ports.problems()).isEmpty();
+
+        now = GRACE;
+        assertThat(ports.problems())
+                .containsExactly(
+                        CODE.problem("the port is not 2: address in use", "free the port"));
+        ports.retainOnly(Set.of());
+        assertThat(ports.problems()).isEmpty();
+    }
+
+    @Test
+    void theDelayGrowsUpToALimit() throws Exception {
+        List<Long> attempts = new ArrayList<>();
+        for (; now.toSeconds() < 40; now = now.plusMillis(100)) {
+            reconcile(() -> {
+                attempts.add(now.toMillis());
+                return "refused";
+            });
+        }
+        assertThat(attempts)
+                .containsExactly(0L, 500L, 1500L, 3500L, 7500L, 15_500L, 25_500L, 35_500L);
+    }
+
+    @Test
+    void aNewWantedValueIsAttemptedAtOnceAndKeepsTheAge() throws Exception {
+        reconcile(() -> "refused");
+        now = GRACE;
+        reconcile(() -> "refused");
+        wanted = 3;
+        reconcile(() -> "reserved");
+        assertThat(ports.problems())
+                .containsExactly(CODE.problem("the port is not 3: reserved", "free the port"));
+    }
+
+    @Test
+    void aStateThatCannotBeReadIsNotTakenAsWanted() throws Exception {
+        Reconciler.Comparison unreadable =
+                () -> {
+                    throw new IOException("connection refused");
+                };
+        assertThat(ports.reconcile("port", unreadable, () -> null)).isFalse();
+        now = GRACE;
+        assertThat(ports.problems())
+                .containsExactly(
+                        CODE.problem(
+                                "port could not be checked or updated: connection refused",
+                                "free the port"));
+    }
+
+    @Test
+    void anInterruptIsNotAFailedAttempt() {
+        assertThatThrownBy(() ->
+                        reconcile(() -> {
+                            throw new InterruptedException();
+                        }))
+                .isInstanceOf(InterruptedException.class);
+        assertThat(ports.isDue("port")).isTrue();
+    }
+}
