@@ -2,6 +2,7 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.Values;
+import io.tamada.pg.hba.HbaRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

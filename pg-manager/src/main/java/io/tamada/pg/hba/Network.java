@@ -1,4 +1,4 @@
-package io.tamada.node.doctor;
+package io.tamada.pg.hba;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,4 +1,4 @@
-package io.tamada.node.doctor;
+package io.tamada.pg.hba;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,12 +6,13 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The entries of `pg_hba.conf`. The first entry that matches a connection applies.
 ///
 /// Anything that cannot be evaluated from the entries alone (groups, included files, unresolvable
 /// host names) is assumed to match and to allow the connection, to avoid false alarms.
-record HbaRules(List<Rule> rules, List<String> wrong) {
+public record HbaRules(List<Rule> rules, List<String> wrong) {
 
     private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|[^\\s,]+");
     private static final Pattern FIELD =
@@ -39,14 +40,14 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
     /// One entry.
     ///
     /// @param fields type, databases, users, address (empty for local), method
-    record Rule(String line, List<String> fields) {
-        String method() {
+    public record Rule(String line, List<String> fields) {
+        public String method() {
             return fields.getLast();
         }
     }
 
     /// The result of evaluating the entries for a connection.
-    enum Answer {
+    public enum Answer {
         ADMITTED,
         /// Allowed with a password.
         PASSWORD,
@@ -54,12 +55,12 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
         NO_LINE
     }
 
-    HbaRules {
+    public HbaRules {
         rules = List.copyOf(rules);
         wrong = List.copyOf(wrong);
     }
 
-    static HbaRules of(List<String> lines) {
+    public static HbaRules of(List<String> lines) {
         List<Rule> rules = new ArrayList<>();
         List<String> wrong = new ArrayList<>();
         for (String each : lines) {
@@ -77,7 +78,7 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
         return new HbaRules(rules, wrong);
     }
 
-    private static @org.jspecify.annotations.Nullable Rule rule(String line) {
+    private static @Nullable Rule rule(String line) {
         List<String> parts = new ArrayList<>();
         Matcher field = FIELD.matcher(line);
         while (field.find()) {
@@ -100,24 +101,43 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
     }
 
     /// Evaluates a connection of a user from a host to a database, or to `replication`.
-    Answer asks(String database, String user, String host, boolean tlsRefused) {
+    public Answer asks(String database, String user, String host, boolean tlsRefused) {
+        Rule rule = match(database, user, host, tlsRefused);
+        if (rule == null) {
+            return Answer.NO_LINE;
+        }
+        return switch (rule.method()) {
+            case "reject" -> Answer.REJECTED;
+            case "scram-sha-256", "md5", "password" -> Answer.PASSWORD;
+            default -> Answer.ADMITTED;
+        };
+    }
+
+    /// Returns the entry that applies to a connection; null for none.
+    ///
+    /// @param host the client's host, a socket directory, or null for the most favorable host
+    public @Nullable Rule match(
+            String database, String user, @Nullable String host, boolean tlsRefused) {
+        boolean socket = host != null && host.startsWith("/");
         for (Rule rule : rules) {
             String type = rule.fields().get(0);
-            if (type.equals("local")
-                    || type.equals("hostgssenc")
-                    || (type.equals("hostssl") && tlsRefused)
-                    || !names(rule.fields().get(1), database, "replication", user)
-                    || !names(rule.fields().get(2), user, "", user)
-                    || !Network.mayHold(rule.fields().get(3), host)) {
-                continue;
+            if (type.equals("local") == socket
+                    && !type.equals("hostgssenc")
+                    && !(type.equals("hostssl") && tlsRefused)
+                    && names(rule.fields().get(1), database, "replication", user)
+                    && names(rule.fields().get(2), user, "", user)
+                    && (socket || covers(rule, host))) {
+                return rule;
             }
-            return switch (rule.method()) {
-                case "reject" -> Answer.REJECTED;
-                case "scram-sha-256", "md5", "password" -> Answer.PASSWORD;
-                default -> Answer.ADMITTED;
-            };
         }
-        return Answer.NO_LINE;
+        return null;
+    }
+
+    private static boolean covers(Rule rule, @Nullable String host) {
+        String address = rule.fields().get(3);
+        return host != null
+                ? Network.mayHold(address, host)
+                : !rule.method().equals("reject") || Network.isEverywhere(address);
     }
 
     /// Whether a database or user list matches a name.
@@ -149,7 +169,7 @@ record HbaRules(List<Rule> rules, List<String> wrong) {
     }
 
     /// Returns the entries that allow connections from any address without a password.
-    List<String> openToAll() {
+    public List<String> openToAll() {
         return rules.stream()
                 .filter(rule -> rule.method().equals("trust"))
                 .filter(rule -> Network.isEverywhere(rule.fields().get(3)))
