@@ -124,7 +124,7 @@ require_postgresql() {
 # listed in the test report.
 require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
-    "$repository/dev/servers/install" etcd consul kubernetes patroni postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer keepalived vip-manager prometheus ||
+    "$repository/dev/servers/install" etcd consul kubernetes patroni postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus ||
         say "Tests that need the missing servers are skipped." >&2
 }
 

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// `./demo --pooler`: pgbench through a PgBouncer beside each member, across switchovers and a
-/// rolling restart.
+/// `./demo --pooler`: pgbench through a PgBouncer beside each member, across switchovers, a rolling
+/// restart and a stop of the primary's agent.
 final class PoolerDemo {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -108,6 +108,14 @@ final class PoolerDemo {
                 .filter(line -> line.matches("\\d{4}-.*|Rolling.*"))
                 .forEach(screen::say);
         cluster.awaitHealthy();
+        if (poolers.size() > 1) {
+            Member stopped = cluster.awaitPrimary();
+            screen.title("stop of the primary's agent on " + stopped);
+            stopped.stop();
+            screen.say("the primary is " + cluster.awaitPrimary());
+            stopped.start();
+            cluster.awaitHealthy();
+        }
     }
 
     /// SIGALRM makes pgbench print its report and exit, as if its time limit had expired.

@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A real PgBouncer in transaction pooling beside a member, which is configured to manage it.
 public final class PgBouncer implements AutoCloseable {
@@ -19,41 +23,47 @@ public final class PgBouncer implements AutoCloseable {
 
     private final int port = FreePorts.next();
     private final Member member;
-    private final Process process;
+    private @Nullable Process process;
 
-    /// To be called before the member starts.
+    /// Writes the files and starts PgBouncer. To be called before the member starts.
     ///
     /// @param options more of the member's `pgbouncer` section, such as `pause_timeout: 3`
     public PgBouncer(Path program, Member member, String options) throws IOException {
+        this(member, options);
+        start(program.toString());
+    }
+
+    /// Only writes the files.
+    public PgBouncer(Member member, String options) throws IOException {
         this.member = member;
-        Path folder = member.folder();
-        Path databases = Files.writeString(folder.resolve("databases.ini"), "");
+
+        Path databases = Files.writeString(includeFile(), "");
         Path users =
                 PrivateFiles.write(
-                        folder.resolve("userlist.txt"),
+                        usersFile(),
                         Stream.of(Account.APPLICATION, Account.OPERATOR)
                                 .map(account ->
                                         "\"%s\" \"%s\"\n"
                                                 .formatted(account.user(), account.password()))
                                 .collect(Collectors.joining()));
-        Path file =
-                Files.writeString(
-                        folder.resolve("pgbouncer.ini"),
-                        """
-                        [databases]
-                        %%include %s
-                        [pgbouncer]
-                        listen_addr = 127.0.0.1
-                        listen_port = %d
-                        unix_socket_dir =
-                        auth_type = scram-sha-256
-                        auth_file = %s
-                        admin_users = %s
-                        pool_mode = transaction
-                        server_login_retry = 1
-                        ignore_startup_parameters = extra_float_digits
-                        """
-                                .formatted(databases, port, users, Account.OPERATOR.user()));
+        Files.writeString(
+                configuration(),
+                """
+                [databases]
+                %%include %s
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = scram-sha-256
+                auth_file = %s
+                admin_users = %s
+                pool_mode = transaction
+                server_login_retry = 1
+                server_tls_sslmode = prefer
+                ignore_startup_parameters = extra_float_digits
+                """
+                        .formatted(databases, port, users, Account.OPERATOR.user()));
         member.edit(
                 "pgbouncer: {instances: ['127.0.0.1:%d'], include_file: '%s', authentication: {username: %s, password: %s}, %s}"
                         .formatted(
@@ -62,11 +72,38 @@ public final class PgBouncer implements AutoCloseable {
                                 Account.OPERATOR.user(),
                                 Account.OPERATOR.password(),
                                 options));
+    }
+
+    /// @param program the program, after any command that wraps it
+    public void start(String... program) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program));
+        command.add(configuration().toString());
         process =
-                new ProcessBuilder(program.toString(), file.toString())
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("pgbouncer.log").toFile())
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
                         .start();
+    }
+
+    public Path configuration() {
+        return member.folder().resolve("pgbouncer.ini");
+    }
+
+    /// The file that the agent writes.
+    public Path includeFile() {
+        return member.folder().resolve("databases.ini");
+    }
+
+    public Path usersFile() {
+        return member.folder().resolve("userlist.txt");
+    }
+
+    private Path logFile() {
+        return member.folder().resolve("pgbouncer.log");
+    }
+
+    public String log() throws IOException {
+        return Files.readString(logFile());
     }
 
     /// One of PostgreSQL's client programs, set up to connect through this pooler.
@@ -115,11 +152,13 @@ public final class PgBouncer implements AutoCloseable {
     }
 
     public ProcessHandle process() {
-        return process.toHandle();
+        return Objects.requireNonNull(process).toHandle();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
     }
 }

@@ -122,7 +122,10 @@ final class NodeWiring {
         Watchdog watchdog = added(ofAgent, fencing.asOne());
         JournalFile journal = journal();
         PoolerSettings pooling = PoolerSettings.of(local.document().section("pgbouncer"));
-        Poolers poolers = pooling == null ? null : added(parts, new Poolers(pooling, psql(), time));
+        Poolers poolers =
+                pooling == null
+                        ? null
+                        : added(parts, new Poolers(pooling, () -> psql(live.local()), peers, time));
         PostgresControl control = citus == null ? postgres : added(parts, citus).over(postgres);
 
         HaAgent agent =
@@ -130,7 +133,8 @@ final class NodeWiring {
                         .scope(local.scope())
                         .member(live.member(postgresSettings, restSettings))
                         .store(store)
-                        .postgres(poolers == null ? control : poolers.over(control, peers))
+                        .postgres(poolers == null ? control : poolers.over(control))
+                        .problems(poolers == null ? List::of : poolers::problems)
                         .peers(peers)
                         .watchdog(watchdog)
                         .time(time)
@@ -169,7 +173,7 @@ final class NodeWiring {
         return part;
     }
 
-    private String psql() {
+    private static String psql(LocalConfiguration local) {
         Object directory = local.document().at("postgresql", "bin_dir");
         Path own = Path.of(Objects.toString(directory, ""), "psql");
         return directory != null && Files.isExecutable(own)

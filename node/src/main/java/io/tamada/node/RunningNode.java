@@ -247,8 +247,13 @@ final class RunningNode implements HostProgram {
     }
 
     @Override
-    public boolean pausePoolers(String leader) throws InterruptedException {
-        return poolers == null || poolers.pause(leader);
+    public boolean pausePoolers(String leader, Duration expected) throws InterruptedException {
+        return poolers == null || poolers.pause(leader, expected);
+    }
+
+    @Override
+    public boolean wantsPoolersPaused() {
+        return poolers != null && poolers.wantsPause();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tamada.rest;
 
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,18 @@ public interface HostProgram {
     /// @return false if transactions are still running
     default boolean pausePoolers(String leader) throws InterruptedException {
         return true;
+    }
+
+    /// Like [#pausePoolers(String)], for a pause that may outlast the configured limit.
+    ///
+    /// @param expected how long the leader's work can take; zero if unknown
+    default boolean pausePoolers(String leader, Duration expected) throws InterruptedException {
+        return pausePoolers(leader);
+    }
+
+    /// Returns whether this member has asked the others to pause their poolers and still wants it.
+    default boolean wantsPoolersPaused() {
+        return false;
     }
 
     /// Resumes the connection poolers once the leader's PostgreSQL is running again, or if it was

@@ -2,26 +2,38 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
+import io.tamada.harness.Host;
 import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
+import io.tamada.harness.PooledClient;
+import io.tamada.harness.Sql;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,11 +43,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients of a real PgBouncer beside each member.
+/// Clients of a real PgBouncer beside each member, in the oldest supported version.
 @Tag("integration")
-@Tag("full")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class PoolerTest {
+
+    private static final int NOBODY = 65534;
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
@@ -46,21 +59,52 @@ class PoolerTest {
         return start(options, "{}");
     }
 
+    Path program() {
+        return Programs.unpacked("pgbouncer", "bin/pgbouncer");
+    }
+
     private Cluster start(String options, String settings) throws Exception {
-        Path program = Programs.unpacked("pgbouncer", "bin/pgbouncer");
-        Cluster cluster =
-                clusters.in(folder)
-                        .members(2)
-                        .settings(settings)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .build();
+        Cluster cluster = builder().settings(settings).build();
+        addPoolers(cluster, options);
+        return started(cluster);
+    }
+
+    private ClusterBuilder builder() throws IOException {
+        return clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port()));
+    }
+
+    private void addPoolers(Cluster cluster, String options) throws IOException {
         for (Member member : cluster.members()) {
-            poolers.put(member, clusters.closing(new PgBouncer(program, member, options)));
+            poolers.put(member, clusters.closing(new PgBouncer(program(), member, options)));
         }
+    }
+
+    private Cluster started(Cluster cluster) throws IOException {
         cluster.start();
         cluster.awaitHealthy();
         poolers.values().forEach(pooler -> awaitPointsAt(pooler, cluster.awaitPrimary()));
         return cluster;
+    }
+
+    private static void awaitAlarms(Member member, String... codes) {
+        Eventually.await(
+                member + " has the pooler alarms " + List.of(codes),
+                Cluster.TIMEOUT,
+                () ->
+                        Pattern.compile("\"(pooler_\\w+)\"")
+                                .matcher(member.rest().get("/patroni").body())
+                                .results()
+                                .map(found -> found.group(1))
+                                .distinct()
+                                .toList()
+                                .equals(List.of(codes)));
+    }
+
+    private static void admin(PgBouncer pooler, String command) throws Exception {
+        String psql = Programs.postgres().resolve("psql").toString();
+        Process process =
+                pooler.client(Account.OPERATOR, "pgbouncer", psql, "-Xc", command).start();
+        assertThat(process.waitFor()).as(command).isZero();
     }
 
     private PgBouncer beside(Member member) {
@@ -97,6 +141,229 @@ class PoolerTest {
     }
 
     @Test
+    void stoppingAgentsCausesNoClientError() throws Exception {
+        Cluster cluster = start("pause_timeout: 30");
+        Member old = cluster.awaitPrimary();
+        Member next = cluster.standbys().getFirst();
+        try (Connection busy = longTransaction(beside(next))) {
+            int logged = beside(next).log().length();
+            next.stop();
+            next.start();
+            cluster.awaitHealthy();
+            Eventually.await(
+                    "the new agent has checked its pooler",
+                    Cluster.TIMEOUT,
+                    () ->
+                            beside(next)
+                                    .log()
+                                    .substring(logged)
+                                    .matches(
+                                            "(?s).*login attempt: db=pgbouncer.*pgbouncer/operator\\S* closing because.*"));
+            assertThat(port(busy)).isEqualTo(old.postgresPort());
+            busy.commit();
+            assertThat(beside(next).log().substring(logged))
+                    .doesNotContain("RELOAD", "KILL", "RESUME");
+        }
+
+        try (PooledClient here = new PooledClient(beside(old));
+                PooledClient there = new PooledClient(beside(next))) {
+            List.of(here, there).forEach(PooledClient::awaitCommit);
+            old.stop();
+            List.of(here, there).forEach(PooledClient::awaitCommit);
+
+            assertThat(here.errors()).isEmpty();
+            assertThat(there.errors()).isEmpty();
+        }
+        awaitPointsAt(beside(old), next);
+
+        int logged = beside(next).log().length();
+        next.stop();
+        assertThat(beside(next).log().substring(logged))
+                .as("the last member has no successor to wait for")
+                .doesNotContain("PAUSE command");
+    }
+
+    @Test
+    @Tag("full")
+    void aFailedReloadIsAnAlarmAndIsRepeated() throws Exception {
+        Cluster cluster = start("pause_timeout: 30");
+        Member old = cluster.awaitPrimary();
+        Member next = cluster.standbys().getFirst();
+        Path file = beside(old).configuration();
+        String valid = Files.readString(file);
+        Files.writeString(file, "[users]\ntypo\n" + valid);
+
+        cluster.switchOver(old, next);
+
+        awaitAlarms(old, "pooler_misdirected");
+        assertThat(old.log())
+                .doesNotContain("now connects to postgres://" + next.postgresAddress());
+        Files.writeString(file, valid);
+        awaitPointsAt(beside(old), next);
+        awaitAlarms(old);
+    }
+
+    @Test
+    @Tag("full")
+    void aPoolerThatCannotBeControlledIsAnAlarmAndAnOperatorsPauseIsKept() throws Exception {
+        Cluster cluster = start("pause_timeout: 30");
+        Member member = cluster.standbys().getFirst();
+        PgBouncer pooler = beside(member);
+        String valid = Files.readString(pooler.configuration());
+        pooler.close();
+        awaitAlarms(member, "pooler_unreachable");
+
+        Files.writeString(pooler.configuration(), valid.replace("admin_users", "stats_users"));
+        pooler.start(program().toString());
+        Eventually.await(
+                "the cause is logged",
+                Cluster.TIMEOUT,
+                () -> member.log().contains("is not in its admin_users"));
+
+        pooler.close();
+        Files.writeString(pooler.configuration(), valid);
+        pooler.start(program().toString());
+        awaitAlarms(member);
+
+        admin(pooler, "PAUSE");
+        try (PooledClient client = new PooledClient(pooler)) {
+            awaitAlarms(member, "pooler_paused");
+            admin(pooler, "RESUME");
+            client.awaitCommit();
+        }
+        awaitAlarms(member);
+    }
+
+    /// The resume timeout is too long to be what ends the pause, and the lease outlasts the test.
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(booleans = {true, false})
+    void othersResumeWhenTheLeadersAgentIsKilledInThePause(boolean returns) throws Exception {
+        Cluster cluster =
+                start(
+                        "pause_timeout: 60, resume_timeout: 600",
+                        "{watchdog: {mode: 'off'}, bootstrap: {dcs: {ttl: 600}}}");
+        Member primary = cluster.awaitPrimary();
+        Member standby = cluster.standbys().getFirst();
+        try (Connection slow = longTransaction(beside(primary))) {
+            pauseForARestart(cluster, primary);
+            primary.killAgent();
+            slow.commit();
+        }
+        if (returns) {
+            primary.start();
+        }
+
+        poolers.values().forEach(pooler -> awaitPointsAt(pooler, primary));
+        assertThat(standby.isPrimary()).isFalse();
+    }
+
+    @Test
+    @Tag("full")
+    void theClientsOfAStandbyClusterFollowItsLeader() throws Exception {
+        Member source =
+                clusters.in(Files.createDirectory(folder.resolve("source")))
+                        .members(1)
+                        .start()
+                        .awaitPrimary();
+        Cluster cluster =
+                builder()
+                        .dynamic(
+                                "standby_cluster: {host: 127.0.0.1, port: "
+                                        + source.postgresPort()
+                                        + "}")
+                        .build();
+        addPoolers(cluster, "pause_timeout: 30");
+        cluster.start();
+        Eventually.await(
+                "one member leads and the other streams",
+                Cluster.TIMEOUT,
+                () ->
+                        cluster.members().stream().anyMatch(PoolerTest::isStandbyLeader)
+                                && cluster.view().stream()
+                                                .filter(row -> row.toString().contains("streaming"))
+                                                .count()
+                                        == 2);
+        Member old =
+                cluster.members().stream()
+                        .filter(PoolerTest::isStandbyLeader)
+                        .findFirst()
+                        .orElseThrow();
+        Member next = cluster.membersExcept(old).getFirst();
+        try (Connection client = beside(old).connect()) {
+            assertThat(Sql.query(client, "SHOW port")).isEqualTo("" + old.postgresPort());
+
+            old.stop();
+
+            assertThat(Sql.query(client, "SHOW port")).isEqualTo("" + next.postgresPort());
+        }
+        assertThat(beside(next).log()).contains("PAUSE command issued");
+    }
+
+    private static boolean isStandbyLeader(Member member) {
+        return member.rest().status("/standby-leader") == 200;
+    }
+
+    /// The agents run as `daemon`, which is not in the group through which PgBouncer, as `nobody`,
+    /// reads the include file.
+    @Test
+    @Tag("full")
+    void aPoolerUnderItsOwnAccountFollowsThePrimary() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "two accounts need root");
+        Host host =
+                Host.LOOPBACK.below(
+                        "setpriv", "--reuid=daemon", "--regid=daemon", "--clear-groups");
+        Cluster cluster = builder().hosts(List.of(host, host)).build();
+        UserPrincipalLookupService accounts =
+                folder.getFileSystem().getUserPrincipalLookupService();
+        UserPrincipal agent = accounts.lookupPrincipalByName("daemon");
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (Member member : cluster.members()) {
+            PgBouncer pooler = clusters.closing(new PgBouncer(member, "pause_timeout: 30"));
+            poolers.put(member, pooler);
+            try (Stream<Path> files = Files.walk(member.folder())) {
+                for (Path file : files.toList()) {
+                    Files.setOwner(file, agent);
+                }
+            }
+            for (Path shared : List.of(pooler.includeFile(), pooler.usersFile())) {
+                Files.setAttribute(shared, "unix:gid", NOBODY);
+                Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rw-r-----"));
+            }
+            pooler.start(
+                    "setpriv",
+                    "--reuid=" + NOBODY,
+                    "--regid=" + NOBODY,
+                    "--clear-groups",
+                    program().toString());
+        }
+        Member old = started(cluster).awaitPrimary();
+        Member next = cluster.standbys().getFirst();
+        try (Connection client = beside(old).connect()) {
+            old.stop();
+
+            assertThat(port(client)).isEqualTo(next.postgresPort());
+        }
+    }
+
+    /// A running transaction keeps the restart in its pause.
+    private void pauseForARestart(Cluster cluster, Member primary) {
+        Thread.ofVirtual()
+                .start(() -> {
+                    try {
+                        var _ = primary.rest().post("/restart", Map.of());
+                    } catch (IOException _) {
+                        // The agent is killed before it responds.
+                    }
+                });
+        for (Member member : cluster.members()) {
+            Eventually.await(
+                    member + " has paused its pooler", Cluster.TIMEOUT, () -> isPaused(member));
+        }
+    }
+
+    @Test
+    @Tag("full")
     void connectionsSurviveASwitchoverAndARestartAndALongTransactionAbandonsThem()
             throws Exception {
         Cluster cluster = start("pause_timeout: 3");
@@ -121,6 +388,7 @@ class PoolerTest {
     }
 
     @Test
+    @Tag("full")
     void aForcedSwitchoverAbortsALongTransactionAndIgnoresAFrozenPooler() throws Exception {
         Cluster cluster = start("pause_timeout: 3, on_pause_timeout: force");
         Member old = cluster.awaitPrimary();
@@ -137,6 +405,7 @@ class PoolerTest {
     }
 
     @Test
+    @Tag("full")
     void aFailoverDropsConnectionsThatHangOnTheOldPrimary() throws Exception {
         Cluster cluster = start("pause_timeout: 3");
         Member old = cluster.awaitPrimary();
@@ -157,24 +426,23 @@ class PoolerTest {
         }
     }
 
-    /// The agent has paused the pooler for a switchover that never comes.
+    /// The leader still wants the pause, so only the timer can end it.
     @ParameterizedTest
+    @Tag("full")
     @ValueSource(booleans = {true, false})
     void aPoolerIsResumedWhenItsAgentIsKilledOrFrozen(boolean killed) throws Exception {
-        Cluster cluster = start("pause_timeout: 3, resume_timeout: " + (killed ? 600 : 3));
-        Member primary = cluster.awaitPrimary();
+        Cluster cluster = builder().build();
+        addPoolers(cluster, "pause_timeout: 200, resume_timeout: " + (killed ? 600 : 3));
+        Member primary = started(cluster).awaitPrimary();
         Member standby = cluster.standbys().getFirst();
-        assertThat(
-                        standby.rest()
-                                .post(
-                                        "/pooler",
-                                        Map.of("action", "pause", "leader", primary.name()))
-                                .statusCode())
-                .isEqualTo(200);
-        assertThat(standby.folder().resolve("pgbouncer.log"))
-                .content()
-                .contains("PAUSE command issued")
-                .doesNotContainPattern("(?s)PAUSE command.*RESUME command");
+        if (!killed) {
+            standby.stop();
+            standby.edit("pgbouncer: {pause_timeout: 10}");
+            standby.start();
+            cluster.awaitHealthy();
+        }
+        clusters.closing(longTransaction(beside(primary)));
+        pauseForARestart(cluster, primary);
 
         if (killed) {
             standby.killAgent();
@@ -194,6 +462,7 @@ class PoolerTest {
 
     /// The resume timeout is too long to be what ends the pause.
     @ParameterizedTest
+    @Tag("full")
     @EnumSource(Step.class)
     void noPoolerStaysPausedWhenTheAgentsAreKilledDuringASwitchover(Step step) throws Exception {
         Path promoting = folder.resolve("promoting");
@@ -264,8 +533,8 @@ class PoolerTest {
         }
     }
 
-    private static boolean isPaused(Member member) throws IOException {
-        String log = Files.readString(member.folder().resolve("pgbouncer.log"));
+    private boolean isPaused(Member member) throws IOException {
+        String log = beside(member).log();
         return log.lastIndexOf("PAUSE command issued") > log.lastIndexOf("RESUME command issued");
     }
 

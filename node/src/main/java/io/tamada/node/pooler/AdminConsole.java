@@ -1,150 +1,170 @@
 package io.tamada.node.pooler;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.process.Command;
-import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The admin console of one PgBouncer. It is driven by `psql`, because the JDBC driver can't log in
-/// to it.
-record AdminConsole(String psql, HostPort address, PoolerSettings settings) {
+/// The admin console of one PgBouncer. It connects when needed. Not thread-safe.
+final class AdminConsole {
 
-    private static final System.Logger LOG = System.getLogger(AdminConsole.class.getName());
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /// Runs the given command when its input ends without a word, or after a timeout. It does so
-    /// twice, in case the agent died with a `PAUSE` on its way.
-    private static final String RESUME_TIMER =
-            """
-            trap '' HUP INT TERM
-            seconds=$1
-            shift
-            [ "$(timeout -s KILL "$seconds" cat)" = cancel ] && exit
-            timeout -s KILL 5 "$@"
-            sleep 3
-            timeout -s KILL 5 "$@"
-            """;
+    private final Supplier<String> program;
+    private final HostPort address;
+    private final PoolerSettings settings;
+    private final TimeSource time;
+    private @Nullable PsqlSession session;
 
-    private Command command(List<String> statements) {
-        Command command =
-                Command.of(psql, "-XAtw", "--field-separator-zero")
-                        .with(
-                                Map.of(
-                                        "PGHOST",
-                                        address.hosts().getFirst(),
-                                        "PGPORT",
-                                        Integer.toString(address.port()),
-                                        "PGDATABASE",
-                                        "pgbouncer",
-                                        "PGUSER",
-                                        settings.user(),
-                                        "PGPASSWORD",
-                                        settings.password().reveal(),
-                                        "PGCONNECT_TIMEOUT",
-                                        "2",
-                                        "PGOPTIONS",
-                                        ""));
-        return command.plus(
-                statements.stream().flatMap(statement -> Stream.of("-c", statement)).toList());
+    /// Whether the connected version, 1.19 or later, has `SHOW STATE`.
+    private boolean showsState;
+
+    AdminConsole(
+            Supplier<String> program, HostPort address, PoolerSettings settings, TimeSource time) {
+        this.program = program;
+        this.address = address;
+        this.settings = settings;
+        this.time = time;
     }
 
-    private CommandResult run(String... statements) throws InterruptedException {
-        return new CommandRunner().run(command(List.of(statements)), TIMEOUT);
+    Command psql() {
+        return Command.of(program.get(), "-Xw")
+                .with("PGHOST", address.hosts().getFirst())
+                .with("PGPORT", Integer.toString(address.port()))
+                .with("PGDATABASE", "pgbouncer")
+                .with("PGUSER", settings.user())
+                .with("PGPASSWORD", settings.password().reveal())
+                .with("PGCONNECT_TIMEOUT", "2")
+                .with("PGCLIENTENCODING", "UTF8")
+                .with("PGOPTIONS", "");
     }
 
-    /// Waits until no transaction is running. An unreachable instance counts as paused.
+    /// @param mayBePaused whether a `PAUSE` may have been sent and not undone
+    Observed observe(boolean mayBePaused) throws IOException, InterruptedException {
+        List<Observed.Database> databases = new ArrayList<>();
+        for (Map<String, String> row : run("SHOW DATABASES").rows()) {
+            databases.add(
+                    new Observed.Database(
+                            row.getOrDefault("name", ""),
+                            address(row, "host"),
+                            row.getOrDefault("database", ""),
+                            "1".equals(row.get("paused"))));
+        }
+        List<Observed.Server> servers = new ArrayList<>();
+        for (Map<String, String> row : run("SHOW SERVERS").rows()) {
+            servers.add(
+                    new Observed.Server(
+                            row.getOrDefault("database", ""),
+                            address(row, "addr"),
+                            "active".equals(row.get("state")),
+                            "1".equals(row.get("close_needed"))));
+        }
+        boolean paused =
+                showsState
+                        ? !"yes".equals(value("SHOW STATE", "active"))
+                        : isPausedWithoutState(mayBePaused, servers);
+        return new Observed(paused, databases, servers);
+    }
+
+    /// PgBouncer 1.18 reveals a pause only in how it refuses a command. That leaves an error in its
+    /// log, so it is asked only if there is reason to suspect a pause. A pause closes all idle
+    /// server connections.
+    private boolean isPausedWithoutState(boolean mayBePaused, List<Observed.Server> servers)
+            throws IOException, InterruptedException {
+        boolean suspected =
+                mayBePaused
+                        ? servers.stream().allMatch(Observed.Server::active)
+                        : servers.isEmpty()
+                                && run("SHOW POOLS").rows().stream()
+                                        .anyMatch(pool -> !"0".equals(pool.get("cl_waiting")));
+        return suspected && run("PAUSE pgbouncer").text().contains("already suspended/paused");
+    }
+
+    private static Target.Address address(Map<String, String> row, String hostColumn) {
+        String port = row.getOrDefault("port", "");
+        return new Target.Address(
+                row.getOrDefault(hostColumn, ""),
+                port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0);
+    }
+
+    private String value(String statement, String key) throws IOException, InterruptedException {
+        return run(statement).rows().stream()
+                .filter(row -> key.equals(row.get("key")))
+                .map(row -> row.getOrDefault("value", ""))
+                .findFirst()
+                .orElse("");
+    }
+
+    /// Sends commands. Success does not prove an effect: before 1.25, a failed `RELOAD` succeeds.
     ///
-    /// @return false when transactions outlast `pause_timeout`
-    boolean pause() throws InterruptedException {
-        CommandResult result =
-                new CommandRunner()
-                        .run(command(List.of("SHOW VERSION", "PAUSE")), settings.pauseTimeout());
-        if (result.out().isBlank()) {
-            LOG.log(System.Logger.Level.WARNING, result.problem("Pausing " + this));
+    /// @return the error; null if there is none
+    @Nullable String order(String commands) throws IOException, InterruptedException {
+        String output = run(commands).text();
+        return output.isEmpty() ? null : output;
+    }
+
+    /// Sends `PAUSE`, which takes effect at once, and waits for the transactions to end.
+    void pause(BooleanSupplier stillWanted) throws InterruptedException {
+        try {
+            var _ = run("PAUSE", settings.pauseTimeout(), stillWanted);
+        } catch (IOException _) {
+            // The next observation shows what came of it.
         }
-        return result.out().isBlank() || result.exitCode() != CommandResult.TIMED_OUT;
     }
 
-    /// @return whether it is known not to be paused
-    boolean resume() throws InterruptedException {
-        // RESUME fails when nothing is paused.
-        return !run("RESUME", "SHOW VERSION").out().isBlank();
+    static String quoted(String database) {
+        return '"' + database.replace("\"", "\"\"") + '"';
     }
 
-    /// Reads the configuration again, and drops connections that are still busy on the former
-    /// primary.
-    ///
-    /// @return null when it has, else the problem
-    @Nullable String reload() throws InterruptedException, IOException {
-        CommandResult result = run("RELOAD", "\\pset tuples_only off", "SHOW SERVERS");
-        if (!result.succeeded()) {
-            return result.problem("Reloading " + this);
-        }
-        for (String database : busyOnFormerPrimary(result.out())) {
-            String quoted = '"' + database.replace("\"", "\"\"") + '"';
-            // KILL also pauses the database.
-            Process timer = startResumeTimer("RESUME " + quoted);
-            cancel(timer, !run("KILL " + quoted, "RESUME " + quoted).out().isBlank());
-        }
-        return null;
+    private PsqlSession.Reply run(String statements) throws IOException, InterruptedException {
+        return run(statements, TIMEOUT, () -> true);
     }
 
-    static List<String> busyOnFormerPrimary(String showServers) {
-        List<List<String>> rows =
-                showServers
-                        .lines()
-                        .map(line -> List.of(line.split("\0", -1)))
-                        .filter(row -> row.size() > 1)
-                        .toList();
-        List<String> header = rows.isEmpty() ? List.of() : rows.getFirst();
-        return rows.stream()
-                .skip(1)
-                .filter(row -> row.size() == header.size() && header.contains("close_needed"))
-                .filter(row ->
-                        row.get(header.indexOf("close_needed")).equals("1")
-                                && row.get(header.indexOf("state")).equals("active"))
-                .map(row -> row.get(header.indexOf("database")))
-                .distinct()
-                .toList();
-    }
-
-    /// Starts a process that sends the statement if this agent is killed, or does not cancel it in
-    /// time.
-    Process startResumeTimer(String statement) throws IOException {
-        Command resume = command(List.of(statement));
-        List<String> argv =
-                new ArrayList<>(
-                        List.of(
-                                "sh",
-                                "-c",
-                                RESUME_TIMER,
-                                "pgbouncer-resume",
-                                Long.toString(settings.longestPause().toSeconds())));
-        argv.addAll(resume.argv());
-        ProcessBuilder builder =
-                new ProcessBuilder(argv)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
-        CommandRunner.filter(builder.environment());
-        builder.environment().putAll(resume.environment());
-        return builder.start();
-    }
-
-    /// @param resumed false makes the timer fire now
-    static void cancel(Process timer, boolean resumed) {
-        try (OutputStream input = timer.getOutputStream()) {
-            input.write((resumed ? "cancel" : "").getBytes(StandardCharsets.US_ASCII));
+    private PsqlSession.Reply run(String statements, Duration timeout, BooleanSupplier stillWanted)
+            throws IOException, InterruptedException {
+        try {
+            return connected().run(statements, Deadline.after(time, timeout), stillWanted);
         } catch (IOException e) {
-            // It has fired already.
+            disconnect();
+            throw e;
+        }
+    }
+
+    private PsqlSession connected() throws IOException, InterruptedException {
+        PsqlSession open = session;
+        if (open == null) {
+            open = new PsqlSession(psql());
+            session = open;
+            showsState = !run("SHOW VERSION").text().matches(".*PgBouncer 1\\.1[0-8]\\b.*");
+            requireAdmin();
+        }
+        return open;
+    }
+
+    /// A user in `stats_users` can log in and read everything, and would fail only in a switchover.
+    private void requireAdmin() throws IOException, InterruptedException {
+        boolean ownAccount =
+                settings.user().equals("pgbouncer") && address.hosts().getFirst().startsWith("/");
+        if (!ownAccount
+                && !List.of(value("SHOW CONFIG", "admin_users").split("[,\\s]+", -1))
+                        .contains(settings.user())) {
+            throw new IOException(settings.user() + " is not in its admin_users");
+        }
+    }
+
+    /// A connection that stayed open would block PgBouncer's `SHUTDOWN WAIT_FOR_CLIENTS`.
+    void disconnect() {
+        if (session != null) {
+            session.close();
+            session = null;
         }
     }
 

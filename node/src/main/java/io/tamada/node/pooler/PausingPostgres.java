@@ -1,91 +1,88 @@
 package io.tamada.node.pooler;
 
-import io.tamada.dcs.Json;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.rest.MemberRelay;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Has every member pause its PgBouncer before a planned stop of the primary.
+/// Has every member pause its PgBouncer before a planned stop of the leader's server.
 final class PausingPostgres extends RelayedPostgres {
 
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
-
-    /// The answer of a member whose transactions are still running.
-    private static final int STILL_BUSY = 409;
-
     private final Poolers own;
+    private final ClusterPause pause;
     private final PoolerSettings settings;
-    private final MemberRelay relay;
-    private final TimeSource time;
 
-    /// Until then the instances may still be paused for a task that has ended.
-    private final AtomicReference<@Nullable Deadline> pausedUntil = new AtomicReference<>();
+    /// The pause of a task that has ended, until this member serves again or has a successor.
+    private final AtomicReference<@Nullable Deadline> outlasting = new AtomicReference<>();
 
-    private volatile boolean isPrimary;
+    /// Whether this is the primary or the standby leader.
+    private volatile boolean serves;
 
     PausingPostgres(
-            PostgresControl postgres,
-            Poolers own,
-            PoolerSettings settings,
-            MemberRelay relay,
-            TimeSource time) {
+            PostgresControl postgres, Poolers own, ClusterPause pause, PoolerSettings settings) {
         super(postgres);
         this.own = own;
+        this.pause = pause;
         this.settings = settings;
-        this.relay = relay;
-        this.time = time;
     }
 
-    /// A primary that runs again has restarted, or its switchover was given up.
+    /// A leader that serves again has restarted, or its switchover was given up.
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
-        Deadline until = pausedUntil.get();
+        Deadline ended = outlasting.get();
         LocalPostgres seen = super.look(by);
-        isPrimary = seen instanceof LocalPostgres.Primary;
-        if (isPrimary
-                && until != null
-                && pausedUntil.compareAndSet(until, null)
-                && !until.hasPassed()) {
-            Thread.ofVirtual().name("pgbouncer-resume").start(this::resumeAll);
+        HaStatus status = own.node().status();
+        serves =
+                seen instanceof LocalPostgres.Primary
+                        || (seen instanceof LocalPostgres.Standby
+                                && status.settings().isStandbyCluster()
+                                && status.isLeaderAt(by.source().nanos()));
+        MemberName leader = view(status).leaderName();
+        boolean succeeded = leader != null && !leader.equals(status.member().name());
+        if (ended != null
+                && (serves || succeeded)
+                && outlasting.compareAndSet(ended, null)
+                && !succeeded) {
+            Thread.ofVirtual().name("pgbouncer-resume").start(() -> end(ended));
         }
         return seen;
     }
 
+    private static ClusterView view(HaStatus status) {
+        return Objects.requireNonNullElse(status.view(), ClusterView.EMPTY);
+    }
+
+    private void end(Deadline ended) {
+        try {
+            pause.end(ended);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
-        boolean handsOver =
-                task instanceof PostgresTask.Stop stop
-                        && (stop.reason() == PostgresTask.Stop.Reason.SWITCHOVER
-                                || stop.reason() == PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER);
-        if (!isPrimary || !(handsOver || task instanceof PostgresTask.Restart)) {
+        HaStatus status = own.node().status();
+        PlannedStop stop =
+                PlannedStop.of(task, status.member().name(), view(status), status.settings());
+        if (!serves || stop == PlannedStop.NONE) {
             return super.run(task, progress);
         }
-        Pausing pausing = new Pausing(progress, settings.force() || (handsOver && isFailover()));
+        Pausing pausing = new Pausing(progress, settings.force() || stop == PlannedStop.REQUIRED);
         TaskResult result = super.run(task, pausing);
         if (pausing.asked) {
-            pausedUntil.set(Deadline.after(time, settings.longestPause()));
+            outlasting.set(pause.current());
         }
         return pausing.abandoned
                 ? new TaskResult.Failed(
@@ -96,48 +93,13 @@ final class PausingPostgres extends RelayedPostgres {
                 : result;
     }
 
-    private boolean isFailover() {
-        ClusterView view = own.node().status().view();
-        Versioned<FailoverRequest> request = view == null ? null : view.failover();
-        return request != null && request.value() instanceof FailoverRequest.Failover;
-    }
-
-    private void resumeAll() {
-        try {
-            boolean _ =
-                    tellAll(
-                            "resume",
-                            REQUEST_TIMEOUT,
-                            () -> {
-                                own.resume();
-                                return true;
-                            });
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /// The engine has released the lease by now, and has not closed the DCS yet.
+    @Override
+    public void close() {
+        super.close();
+        if (!serves && pause.current() != null) {
+            own.awaitSuccessor();
         }
-    }
-
-    /// Members that are unreachable or do not know the request take no part.
-    ///
-    /// @return false when transactions are still running somewhere
-    private boolean tellAll(String action, Duration timeout, Callable<Boolean> here)
-            throws InterruptedException {
-        HaStatus status = own.node().status();
-        MemberName me = status.member().name();
-        String body = Json.compact(Map.of("action", action, "leader", me.value()));
-        Deadline by = Deadline.after(time, timeout);
-        List<Callable<Boolean>> calls = new ArrayList<>(List.of(here));
-        for (MemberStatus member :
-                Objects.requireNonNullElse(status.view(), ClusterView.EMPTY).members().values()) {
-            String url = member.apiUrl();
-            if (url != null && !member.name().equals(me)) {
-                calls.add(() ->
-                        !(relay.forward(new Peer(member.name(), url), "POST", "/pooler", body, by)
-                                        instanceof MemberRelay.Reply.Answered(int code, _, _)
-                                && code == STILL_BUSY));
-            }
-        }
-        return Parallel.all(calls);
     }
 
     /// Clients begin to wait only after the checkpoint that precedes the stop.
@@ -168,13 +130,7 @@ final class PausingPostgres extends RelayedPostgres {
             progress.beforeStop();
             progress.detail("pausing PgBouncer");
             asked = true;
-            String me = own.node().status().member().name().value();
-            abandoned =
-                    !tellAll(
-                                    "pause",
-                                    settings.pauseTimeout().plus(REQUEST_TIMEOUT),
-                                    () -> own.pause(me))
-                            && !force;
+            abandoned = !pause.begin(Duration.ZERO) && !force;
             if (abandoned) {
                 // This cancels the stop before the server is touched.
                 throw new InterruptedException();

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public record PoolerSettings(
         Duration resumeTimeout) {
 
     private static final int DEFAULT_PORT = 6432;
+    private static final Pattern SOCKET = Pattern.compile("(/[^:]*)(?::([1-9]\\d{0,4}))?");
 
     /// Null for an empty section.
     ///
@@ -70,29 +72,25 @@ public record PoolerSettings(
     }
 
     private static HostPort address(String text) {
+        Matcher socket = SOCKET.matcher(text.strip());
+        if (socket.matches()) {
+            String port = socket.group(2);
+            return new HostPort(
+                    List.of(socket.group(1)), port == null ? DEFAULT_PORT : Integer.parseInt(port));
+        }
         return HostPort.parse(text.strip(), DEFAULT_PORT)
                 .filter(address -> address.hosts().size() == 1)
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "pgbouncer.instances: '" + text + "' is not host:port"));
+                                "pgbouncer.instances: '"
+                                        + text
+                                        + "' is not host:port or /socket/directory:port"));
     }
 
     /// The longest that an instance stays paused.
-    Duration longestPause() {
-        return pauseTimeout.plus(resumeTimeout);
-    }
-
-    /// The lines of `[databases]` for a primary.
-    String databaseLines(String host, int port) {
-        return databases.entrySet().stream()
-                .map(database ->
-                        "%s = host=%s port=%d %s"
-                                        .formatted(
-                                                database.getKey(), host, port, database.getValue())
-                                        .strip()
-                                + "\n")
-                .collect(
-                        Collectors.joining(
-                                "", "; Written by Tamada whenever the primary changes.\n", ""));
+    ///
+    /// @param expected replaces `resumeTimeout` if it is longer
+    Duration longestPause(Duration expected) {
+        return pauseTimeout.plus(expected.compareTo(resumeTimeout) > 0 ? expected : resumeTimeout);
     }
 }

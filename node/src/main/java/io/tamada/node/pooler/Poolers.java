@@ -1,234 +1,306 @@
 package io.tamada.node.pooler;
 
-import io.tamada.dcs.UrlHost;
+import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.MemberRelay;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps this member's PgBouncer instances pointed at the primary, and pauses them when the leader
-/// asks.
+/// Derives the wanted state of this member's PgBouncer instances from the DCS and from the leader's
+/// requests, and keeps the include file in step with it.
 ///
-/// They resume when another member has become the primary, when the leader says so, or by a timer
-/// outside this process.
+/// A pause ends when another member serves as the leader, when the member that requested it no
+/// longer confirms it, or after its timeout.
 public final class Poolers implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Poolers.class.getName());
-    private static final Duration POLL_WHILE_PAUSED = Duration.ofMillis(50);
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofSeconds(10);
+    private static final Duration POLL_IN_TRANSITION = Duration.ofSeconds(1);
+    private static final Duration POLL_WHILE_PAUSED = Duration.ofMillis(200);
     private static final Duration DCS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CONFIRM_EVERY = Duration.ofSeconds(1);
+    private static final Duration UNCONFIRMED_MAX = Duration.ofSeconds(4);
+
+    /// How long a terminating agent waits for another member to acquire the lease.
+    private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
+
+    private static final Duration LAST_PASS = Duration.ofSeconds(5);
 
     private final PoolerSettings settings;
-    private final List<AdminConsole> consoles;
+    private final PauseProtocol protocol;
+    private final ClusterPause clusterPause;
     private final TimeSource time;
+    private final PoolerAlarms alarms;
+    private final @Nullable IncludeFile file;
+    private final List<Instance> instances;
+    private final AtomicReference<Wanted> wanted = new AtomicReference<>(Wanted.UNKNOWN);
     private final Semaphore wakeUps = new Semaphore(0);
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /// The timers of the paused instances.
-    private final Map<AdminConsole, Process> paused = new ConcurrentHashMap<>();
-
-    /// The URL of the primary that each instance has been given.
-    private final Map<AdminConsole, String> targets = new ConcurrentHashMap<>();
-
-    private volatile @Nullable String pausedBy;
     private volatile @Nullable HaNode node;
-    private volatile boolean closed;
-    private String lastProblem = "";
+    private volatile ClusterView view = ClusterView.EMPTY;
 
-    /// The URL of the primary according to the last read of the DCS.
-    private @Nullable String wanted;
+    /// When the pause was requested or last confirmed.
+    private volatile long confirmedNanos;
 
-    /// @param psql the program
-    public Poolers(PoolerSettings settings, String psql, TimeSource time) {
+    /// @param psql finds the program
+    public Poolers(
+            PoolerSettings settings, Supplier<String> psql, MemberRelay relay, TimeSource time) {
         this.settings = settings;
         this.time = time;
-        consoles =
+        protocol = new PauseProtocol(relay);
+        alarms = new PoolerAlarms(time);
+        Path path = settings.includeFile();
+        file = path == null ? null : new IncludeFile(path, settings.databases());
+        instances =
                 settings.instances().stream()
-                        .map(address -> new AdminConsole(psql, address, settings))
+                        .map(address -> new AdminConsole(psql, address, settings, time))
+                        .map(console -> new Instance(console, file, wanted::get, alarms))
                         .toList();
+        clusterPause = new ClusterPause(this, settings, protocol, time);
     }
 
     /// What the engine gets in place of its PostgreSQL.
-    public PostgresControl over(PostgresControl postgres, MemberRelay relay) {
-        return new PausingPostgres(postgres, this, settings, relay, time);
+    public PostgresControl over(PostgresControl postgres) {
+        return new PausingPostgres(postgres, this, clusterPause, settings);
     }
 
     /// Takes part from now on. To be called before the member starts.
     public void join(HaNode member) {
         node = member;
-        Subscription events = member.listen(_ -> wakeUps.release());
-        Thread.ofVirtual()
-                .name("pgbouncer")
-                .start(() -> {
-                    try (events) {
-                        follow(member);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        if (!instances.isEmpty()) {
+            threads.add(Thread.ofVirtual().name("pgbouncer").start(this::run));
+        }
     }
 
     HaNode node() {
         return Objects.requireNonNull(node);
     }
 
-    /// @param leader the primary that is about to stop
-    /// @return false when transactions are still running; the instances stay paused
-    public boolean pause(String leader) throws InterruptedException {
-        pausedBy = leader;
-        try {
-            for (AdminConsole console : consoles) {
-                Process earlier = paused.put(console, console.startResumeTimer("RESUME"));
-                if (earlier != null) {
-                    AdminConsole.cancel(earlier, true);
-                }
-            }
-        } catch (IOException e) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "PgBouncer is not paused, because its resume timer cannot be started: {0}",
-                    e.getMessage());
+    /// Returns the differences from the wanted state that last.
+    public List<Problem> problems() {
+        return alarms.problems();
+    }
+
+    // ---- on the leader
+
+    /// Pauses the instances of all members, until [#resumeAll], for work that stops the server
+    /// without a change of leader.
+    ///
+    /// @param atMost how long the work can take
+    /// @return false if transactions outlast `pause_timeout` and must not be aborted; nothing is
+    ///   paused then
+    public boolean pauseAll(Duration atMost) throws InterruptedException {
+        if (clusterPause.begin(atMost) || settings.force()) {
             return true;
         }
-        wakeUps.release();
-        return Parallel.all(
-                consoles.stream().<Callable<Boolean>>map(console -> console::pause).toList());
+        resumeAll();
+        return false;
     }
 
-    /// Resumes what [#pause] has paused.
-    public void resume() throws InterruptedException {
-        for (AdminConsole console : consoles) {
-            Process timer = paused.remove(console);
-            boolean resumed = false;
-            try {
-                resumed = timer != null && console.resume();
-            } finally {
-                if (timer != null) {
-                    AdminConsole.cancel(timer, resumed);
-                }
-            }
-        }
+    /// Ends the pause that this member has requested, if there is one.
+    public void resumeAll() throws InterruptedException {
+        clusterPause.end(clusterPause.current());
     }
 
-    private void follow(HaNode member) throws InterruptedException {
-        // An earlier agent may have been killed together with its timer.
-        for (AdminConsole console : consoles) {
-            boolean _ = paused.containsKey(console) || console.resume();
-        }
-        while (!closed) {
-            paused.values().removeIf(timer -> !timer.isAlive());
-            MemberStatus known = primary(member.status().view());
-            // The member's own view may be older than the last read here, so only a fresh one
-            // decides.
-            if ((!paused.isEmpty() || (known != null && !Objects.equals(known.connUrl(), wanted)))
-                    && member.store().read(Deadline.after(time, DCS_TIMEOUT))
-                            instanceof ReadResult.Seen(ClusterView view)) {
-                follow(primary(view));
-            } else if (known != null && Objects.equals(known.connUrl(), wanted)) {
-                // Retries the instances that were unreachable.
-                repoint(known);
-            }
-            boolean _ =
-                    wakeUps.tryAcquire(
-                            (paused.isEmpty() ? POLL : POLL_WHILE_PAUSED).toMillis(),
-                            TimeUnit.MILLISECONDS);
-            wakeUps.drainPermits();
-        }
+    /// Whether this member has requested a pause and still wants it.
+    public boolean wantsPause() {
+        return clusterPause.current() != null;
     }
 
-    private static @Nullable MemberStatus primary(@Nullable ClusterView view) {
-        MemberStatus leader = view == null ? null : view.leaderMember();
-        return leader != null
-                        && leader.isPrimary()
-                        && leader.isRunning()
-                        && leader.connUrl() != null
-                ? leader
-                : null;
-    }
-
-    private void follow(@Nullable MemberStatus primary) throws InterruptedException {
-        if (primary == null) {
-            return;
-        }
-        wanted = primary.connUrl();
-        repoint(primary);
-        if (!primary.name().value().equals(pausedBy)) {
-            resume();
-        }
-    }
-
-    private void repoint(MemberStatus primary) throws InterruptedException {
+    /// Delays the agent's exit until the instances connect to the next leader. Nothing would
+    /// repoint them afterwards.
+    void awaitSuccessor() {
+        Deadline election = Deadline.after(time, ELECTION_MAX);
         try {
-            repoint(Objects.requireNonNull(primary.connUrl()));
-        } catch (IOException | IllegalArgumentException e) {
-            report("Failed to point PgBouncer at " + primary.name() + ": " + e);
-        }
-    }
-
-    private void repoint(String url) throws IOException, InterruptedException {
-        List<AdminConsole> outdated =
-                consoles.stream().filter(console -> !url.equals(targets.get(console))).toList();
-        Path file = settings.includeFile();
-        if (!outdated.isEmpty() && file != null) {
-            write(file, url);
-        }
-        for (AdminConsole console : outdated) {
-            String problem = console.reload();
-            if (problem == null) {
-                targets.put(console, url);
-                LOG.log(System.Logger.Level.INFO, "{0} now connects to {1}", console, url);
-            } else {
-                report(problem);
+            for (Wanted.Hold hold = wanted.get().hold(); hold != null; hold = wanted.get().hold()) {
+                if (hold.until().hasPassed() || (election.hasPassed() && !hasSuccessor(hold))) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "No other member has become the primary. This member's PgBouncer will not follow the next one until the agent is started again");
+                    resume();
+                }
+                Thread.sleep(POLL_WHILE_PAUSED);
             }
+            awaitPass(LAST_PASS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private void write(Path file, String url) throws IOException {
-        UrlHost address = UrlHost.of(URI.create(url));
-        if (address == null || !address.host().matches("[\\w.:\\[\\]-]+")) {
-            throw new IOException("its conn_url is invalid");
+    // ---- on every member
+
+    /// Pauses this member's instances. One that cannot be controlled is skipped.
+    ///
+    /// @param leader the member that is about to stop its server
+    /// @param expected how long the pause must be able to last, if that exceeds `resume_timeout`
+    /// @return false if transactions are still running; the instances stay paused
+    public boolean pause(String leader, Duration expected) throws InterruptedException {
+        if (instances.isEmpty()) {
+            return true;
         }
-        String text =
-                settings.databaseLines(
-                        address.host().replaceAll("[\\[\\]]", ""),
-                        address.port() < 0 ? 5432 : address.port());
-        Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
-        if (Files.exists(file)) {
-            Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(file));
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        Wanted.Hold hold =
+                new Wanted.Hold(
+                        new MemberName(leader),
+                        Deadline.after(time, settings.longestPause(expected)));
+        confirmedNanos = time.nanos();
+        wanted.updateAndGet(before -> before.with(hold));
+        awaitPass(settings.pauseTimeout());
+        wakeUps.release();
+        return instances.stream().noneMatch(Instance::isDraining);
     }
 
-    private void report(String problem) {
-        if (!problem.equals(lastProblem)) {
-            lastProblem = problem;
-            LOG.log(System.Logger.Level.WARNING, problem);
+    /// Ends the pause of this member's instances. Returns immediately.
+    public void resume() {
+        wanted.updateAndGet(before -> before.with(null));
+        instances.forEach(Instance::wake);
+    }
+
+    private void awaitPass(Duration atMost) throws InterruptedException {
+        Deadline by = Deadline.after(time, atMost);
+        for (CountDownLatch pass : instances.stream().map(Instance::wake).toList()) {
+            boolean _ = pass.await(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    private void run() {
+        try (Subscription _ = node().store().watch(this::hint);
+                Subscription _ = node().listen(this::event)) {
+            // An instance that an earlier agent left paused is repointed before it is resumed.
+            follow();
+            instances.forEach(instance ->
+                    threads.add(
+                            Thread.ofVirtual().name("pgbouncer-instance").start(instance::run)));
+            while (true) {
+                Duration wait =
+                        wanted.get().hold() != null
+                                ? POLL_WHILE_PAUSED
+                                : isInTransition() ? POLL_IN_TRANSITION : POLL;
+                boolean _ = wakeUps.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS);
+                wakeUps.drainPermits();
+                follow();
+            }
+        } catch (InterruptedException _) {
+            // The agent terminates.
+        } finally {
+            threads.forEach(Thread::interrupt);
+        }
+    }
+
+    private boolean isInTransition() {
+        return wanted.get().hold() != null || !Wanted.serves(view.leaderMember());
+    }
+
+    /// Member keys change all the time, and matter only while a leader is expected.
+    private void hint(WakeUps.Hint hint) {
+        if (hint == WakeUps.Hint.LEADER || (hint == WakeUps.Hint.MEMBERS && isInTransition())) {
+            wakeUps.release();
+        }
+    }
+
+    private void event(HaEvent event) {
+        if (event instanceof HaEvent.LeaderChanged || event instanceof HaEvent.MemberChanged) {
+            wakeUps.release();
+        }
+    }
+
+    private void follow() throws InterruptedException {
+        Wanted before = wanted.get();
+        Wanted next = before;
+        Deadline by = Deadline.after(time, DCS_TIMEOUT);
+        // A cached view could still show the predecessor of the member that requested the pause.
+        if ((before.hold() == null ? node().store().readRecent(by) : node().store().read(by))
+                instanceof ReadResult.Seen(ClusterView seen)) {
+            view = seen;
+            next = before.after(seen);
+        }
+        Wanted.Hold hold = next.hold();
+        if (hold != null && !lasts(hold)) {
+            next = next.with(null);
+        }
+        Target target = next.target();
+        if (file != null && target != null) {
+            write(file, target);
+        }
+        if (!wanted.compareAndSet(before, next)) {
+            wakeUps.release();
+        } else if (!next.equals(before)) {
+            instances.forEach(Instance::wake);
+        }
+    }
+
+    private boolean hasSuccessor(Wanted.Hold hold) {
+        MemberName leader = view.leaderName();
+        return leader != null && !leader.equals(hold.leader());
+    }
+
+    private boolean lasts(Wanted.Hold hold) throws InterruptedException {
+        if (hold.until().hasPassed()) {
+            return false;
+        }
+        if (hasSuccessor(hold) || isConfirmedWithin(CONFIRM_EVERY)) {
+            return true;
+        }
+        if (hold.leader().equals(node().status().member().name())) {
+            return wantsPause();
+        }
+        return switch (protocol.confirm(
+                view.member(hold.leader()), Deadline.after(time, CONFIRM_EVERY))) {
+            case WANTED -> {
+                confirmedNanos = time.nanos();
+                yield true;
+            }
+            case NOT_WANTED -> false;
+            case NONE -> isConfirmedWithin(UNCONFIRMED_MAX);
+        };
+    }
+
+    private boolean isConfirmedWithin(Duration limit) {
+        return time.nanos() - confirmedNanos < limit.toNanos();
+    }
+
+    private void write(IncludeFile included, Target target) throws InterruptedException {
+        boolean _ =
+                alarms.target()
+                        .reconcile(
+                                included.path().toString(),
+                                () ->
+                                        included.names(target.address())
+                                                ? null
+                                                : "PgBouncer's include file does not name "
+                                                        + target.address(),
+                                () -> {
+                                    try {
+                                        included.write(target.address());
+                                        return null;
+                                    } catch (IOException e) {
+                                        return "could not write " + included.path() + ": " + e;
+                                    }
+                                });
     }
 
     /// Paused instances are resumed by their timers.
     @Override
     public void close() {
-        closed = true;
-        wakeUps.release();
-        paused.values().forEach(timer -> AdminConsole.cancel(timer, false));
+        threads.forEach(Thread::interrupt);
     }
 }

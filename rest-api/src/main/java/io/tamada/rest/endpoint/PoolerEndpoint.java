@@ -1,19 +1,27 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.ha.model.Values;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
+import java.time.Duration;
 
 /// `POST /pooler`: pauses or resumes this member's connection poolers at the leader's request.
 record PoolerEndpoint(HostProgram program, int bytesMax) {
+
+    private static final long SECONDS_MAX = 3600;
 
     Response post(Request request) throws InterruptedException {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) -> {
                 if ("pause".equals(body.get("action"))
-                        && body.get("leader") instanceof String leader) {
-                    yield program.pausePoolers(leader)
+                        && body.get("leader") instanceof String leader
+                        && !leader.isBlank()) {
+                    long seconds =
+                            Math.clamp(
+                                    Values.integer(body.get("seconds")).orElse(0), 0, SECONDS_MAX);
+                    yield program.pausePoolers(leader, Duration.ofSeconds(seconds))
                             ? Response.text(200, "paused")
                             : Response.text(409, "transactions are still running");
                 }
@@ -21,8 +29,13 @@ record PoolerEndpoint(HostProgram program, int bytesMax) {
                     program.resumePoolers();
                     yield Response.text(200, "resumed");
                 }
+                if ("confirm".equals(body.get("action"))) {
+                    yield program.wantsPoolersPaused()
+                            ? Response.text(200, "the pause is wanted")
+                            : Response.text(410, "no pause is wanted");
+                }
                 yield Response.text(
-                        400, "action must be pause or resume; pause also requires leader");
+                        400, "action must be pause, resume or confirm; pause also requires leader");
             }
         };
     }

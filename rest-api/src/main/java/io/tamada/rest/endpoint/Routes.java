@@ -339,13 +339,15 @@ public final class Routes implements AutoCloseable {
                 "POST",
                 "/pooler",
                 Operation.of(
-                                "Sent by the leader to pause or resume this member's PgBouncer instances.")
-                        .body("`action` (`pause` or `resume`) and `leader`.")
+                                "Sent by the leader to pause or resume this member's PgBouncer instances, and to the leader to confirm a pause.")
+                        .body(
+                                "`action` (`pause`, `resume` or `confirm`). With `pause`: `leader`, and optionally the `seconds` for which the pause must be able to last.")
                         .answers(200, "Done, or the member has no PgBouncer.")
                         .answers(400, "A field is missing or invalid.")
                         .answers(
                                 409,
-                                "Transactions were still running after `pgbouncer.pause_timeout`."),
+                                "Transactions were still running after `pgbouncer.pause_timeout`.")
+                        .answers(410, "This member no longer wants the pause."),
                 new PoolerEndpoint(program, bytesMax)::post);
         for (String path : List.of("/citus", "/mpp")) {
             change(

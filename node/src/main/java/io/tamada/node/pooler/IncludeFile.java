@@ -1,0 +1,116 @@
+package io.tamada.node.pooler;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/// The file that PgBouncer's `[databases]` section includes.
+///
+/// `SHOW DATABASES` does not list the entry `*`, so the file ends with a marker entry whose
+/// `dbname` is a checksum of the others. An instance that lists it has loaded exactly this content.
+///
+/// @param databases names with their further options
+record IncludeFile(Path path, Map<String, String> databases) {
+
+    /// The name of the marker entry.
+    static final String MARKER = "tamada_target";
+
+    String content(Target.Address address) {
+        return "; Written by Tamada whenever the primary changes.\n"
+                + entries(address)
+                + entry(MARKER, address, "dbname=" + checksum(address));
+    }
+
+    /// The `dbname` of the marker entry.
+    String checksum(Target.Address address) {
+        CRC32 sum = new CRC32();
+        sum.update(entries(address).getBytes(StandardCharsets.UTF_8));
+        return "tamada_" + Long.toHexString(sum.getValue());
+    }
+
+    private String entries(Target.Address address) {
+        return new TreeMap<>(databases)
+                .entrySet().stream()
+                        .map(database -> entry(database.getKey(), address, database.getValue()))
+                        .collect(Collectors.joining());
+    }
+
+    private static String entry(String name, Target.Address address, String options) {
+        return (name + " = host=" + address.host() + " port=" + address.port() + " " + options)
+                        .strip()
+                + "\n";
+    }
+
+    boolean names(Target.Address address) throws IOException {
+        return Files.exists(path)
+                && new String(Files.readAllBytes(path), StandardCharsets.UTF_8)
+                        .strip()
+                        .equals(content(address).strip());
+    }
+
+    /// Writes in place if possible. That keeps the owner, group, ACL and links through which
+    /// PgBouncer's own account reads the file, and which the agent may be unable to set on a new
+    /// one.
+    void write(Target.Address address) throws IOException {
+        if (Files.exists(path) && !Files.isWritable(path)) {
+            replace(content(address));
+        } else {
+            overwrite(content(address).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /// One write, padded to the old length, so that a reader never finds the file empty or with a
+    /// remainder of the old content.
+    private void overwrite(byte[] content) throws IOException {
+        try (FileChannel file =
+                FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
+            ByteBuffer padded =
+                    ByteBuffer.allocate(Math.max(content.length, Math.toIntExact(file.size())))
+                            .put(content);
+            while (padded.hasRemaining()) {
+                padded.put((byte) '\n');
+            }
+            padded.flip();
+            while (padded.hasRemaining()) {
+                int _ = file.write(padded);
+            }
+            file.truncate(content.length).force(false);
+        }
+    }
+
+    /// Fails rather than replace the file with one that its group can no longer read.
+    private void replace(String content) throws IOException {
+        PosixFileAttributes old = Files.readAttributes(path, PosixFileAttributes.class);
+        Path next = path.resolveSibling(path.getFileName() + ".new");
+        try {
+            Files.writeString(next, "");
+            if (!old.permissions().contains(PosixFilePermission.OTHERS_READ)) {
+                Files.getFileAttributeView(next, PosixFileAttributeView.class)
+                        .setGroup(old.group());
+            }
+            try (FileChannel file = FileChannel.open(next, StandardOpenOption.WRITE)) {
+                Files.setPosixFilePermissions(next, old.permissions());
+                ByteBuffer bytes = StandardCharsets.UTF_8.encode(content);
+                while (bytes.hasRemaining()) {
+                    int _ = file.write(bytes);
+                }
+                file.force(false);
+            }
+            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+    }
+}

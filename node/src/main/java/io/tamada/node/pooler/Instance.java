@@ -1,0 +1,250 @@
+package io.tamada.node.pooler;
+
+import io.tamada.ha.time.Deadline;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Brings one PgBouncer into the wanted state. Each instance has its own thread, so that one that
+/// hangs does not delay the others.
+///
+/// It ends only pauses that this agent or an earlier one may have begun. `RESUME` would also cancel
+/// an operator's `PAUSE`, or a shutdown of PgBouncer that waits for transactions.
+final class Instance {
+
+    private static final System.Logger LOG = System.getLogger(Instance.class.getName());
+    private static final Duration WHILE_DIFFERENT = Duration.ofSeconds(2);
+    private static final Duration WHILE_AS_WANTED = Duration.ofSeconds(10);
+
+    private final AdminConsole console;
+    private final String name;
+    private final @Nullable IncludeFile file;
+    private final Supplier<Wanted> wanted;
+    private final PoolerAlarms alarms;
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final AtomicReference<CountDownLatch> nextPass =
+            new AtomicReference<>(new CountDownLatch(1));
+
+    /// `KILL` also pauses a database.
+    private final Set<String> killed = new HashSet<>();
+
+    private Observed observed = new Observed(false, List.of(), List.of());
+    private @Nullable ResumeTimer timer;
+
+    /// An earlier agent may have been killed together with its timer.
+    private boolean ownsPause = true;
+
+    private volatile boolean draining;
+
+    Instance(
+            AdminConsole console,
+            @Nullable IncludeFile file,
+            Supplier<Wanted> wanted,
+            PoolerAlarms alarms) {
+        this.console = console;
+        this.name = console.toString();
+        this.file = file;
+        this.wanted = wanted;
+        this.alarms = alarms;
+    }
+
+    /// Starts a pass now.
+    ///
+    /// @return opens when a pass that began after this call has ended
+    CountDownLatch wake() {
+        CountDownLatch pass = nextPass.get();
+        wakeUps.release();
+        return pass;
+    }
+
+    /// Whether it is paused, but transactions are still running.
+    boolean isDraining() {
+        return draining;
+    }
+
+    /// Runs until interrupted. An instance that is still paused is then resumed by its timer.
+    void run() {
+        try {
+            while (true) {
+                wakeUps.drainPermits();
+                CountDownLatch pass = nextPass.getAndSet(new CountDownLatch(1));
+                Wanted now = wanted.get();
+                boolean settled = reconcile(now) && now.hold() == null;
+                pass.countDown();
+                if (now.hold() == null) {
+                    console.disconnect();
+                }
+                Duration wait = settled ? WHILE_AS_WANTED : WHILE_DIFFERENT;
+                boolean _ = wakeUps.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException _) {
+            // The agent terminates.
+        } finally {
+            console.disconnect();
+            if (timer != null) {
+                timer.fire();
+            }
+        }
+    }
+
+    /// `KILL` comes last, because a paused PgBouncer refuses it.
+    private boolean reconcile(Wanted now) throws InterruptedException {
+        Wanted.Hold hold = now.hold();
+        Target target = now.target();
+        try {
+            observe();
+            if (hold != null && !observed.paused()) {
+                pause(hold.until());
+            }
+            draining = hold != null && observed.paused() && observed.hasTransactions();
+            alarms.control().observed(name, null);
+        } catch (IOException | RuntimeException e) {
+            draining = false;
+            alarms.control().observed(name, name + " cannot be controlled");
+            alarms.control().failed(name, String.valueOf(e.getMessage()));
+            return false;
+        }
+        boolean pointed = file == null || target == null || repoint(file, target);
+        boolean resumed = hold != null || resume();
+        return pointed
+                && resumed
+                && (hold != null || file == null || target == null || dropConnections(target));
+    }
+
+    private void observe() throws IOException, InterruptedException {
+        observed = console.observe(ownsPause);
+    }
+
+    private @Nullable String order(String commands) throws IOException, InterruptedException {
+        String error = console.order(commands);
+        observe();
+        return error;
+    }
+
+    private void pause(Deadline until) throws IOException, InterruptedException {
+        cancelTimer();
+        timer = new ResumeTimer(console.psql(), until.remaining());
+        ownsPause = true;
+        draining = true;
+        console.pause(() -> wanted.get().hold() != null);
+        observe();
+        if (!observed.paused()) {
+            throw new IOException("PAUSE had no effect");
+        }
+        LOG.log(System.Logger.Level.INFO, "{0} is paused", name);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    private boolean repoint(IncludeFile included, Target target) throws InterruptedException {
+        return alarms.target()
+                .reconcile(
+                        name,
+                        () -> named(observed.misdirection(included, target.address())),
+                        () -> {
+                            String error = order("RELOAD");
+                            if (observed.misdirection(included, target.address()) != null) {
+                                return error == null ? "RELOAD had no effect" : error;
+                            }
+                            LOG.log(
+                                    System.Logger.Level.INFO,
+                                    "{0} now connects to {1}",
+                                    name,
+                                    target.url());
+                            return null;
+                        });
+    }
+
+    private boolean resume() throws InterruptedException {
+        boolean resumed = alarms.pause().reconcile(name, this::pauses, this::endOwnPauses);
+        killed.retainAll(observed.pausedDatabases());
+        if (!observed.paused()) {
+            ownsPause = false;
+            cancelTimer();
+        }
+        return resumed;
+    }
+
+    private @Nullable String pauses() {
+        List<String> databases = observed.pausedDatabases();
+        return named(
+                observed.paused()
+                        ? "is paused"
+                        : databases.isEmpty() ? null : "has paused the databases " + databases);
+    }
+
+    private @Nullable String endOwnPauses() throws IOException, InterruptedException {
+        String error = "this agent did not pause it";
+        if (observed.paused() && ownsPause) {
+            error = order("RESUME");
+            if (!observed.paused()) {
+                LOG.log(System.Logger.Level.INFO, "{0} is resumed", name);
+            }
+        }
+        for (String database : observed.pausedDatabases()) {
+            if (killed.contains(database)) {
+                error = order("RESUME " + AdminConsole.quoted(database));
+            }
+        }
+        return error;
+    }
+
+    private boolean dropConnections(Target target) throws InterruptedException {
+        return alarms.target()
+                .reconcile(
+                        name + " connections",
+                        () ->
+                                busyElsewhere(target).isEmpty()
+                                        ? null
+                                        : named("has transactions on a former primary"),
+                        () -> kill(busyElsewhere(target)));
+    }
+
+    private List<String> busyElsewhere(Target target) {
+        Target.Address address = target.address();
+        return observed.busyElsewhere(address, server -> mayBe(address.host(), server));
+    }
+
+    /// A name that cannot be resolved is no reason to drop clients.
+    private static boolean mayBe(String host, InetAddress server) {
+        try {
+            return List.of(InetAddress.getAllByName(host)).contains(server);
+        } catch (UnknownHostException _) {
+            return true;
+        }
+    }
+
+    private @Nullable String kill(List<String> databases) throws IOException, InterruptedException {
+        String error = null;
+        for (String database : databases) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} has transactions on a former primary: dropping all connections of database {1}",
+                    name,
+                    database);
+            killed.add(database);
+            String quoted = AdminConsole.quoted(database);
+            error = order("KILL " + quoted + "; RESUME " + quoted);
+        }
+        return error;
+    }
+
+    private @Nullable String named(@Nullable String difference) {
+        return difference == null ? null : name + " " + difference;
+    }
+}

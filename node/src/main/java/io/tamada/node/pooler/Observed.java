@@ -1,0 +1,70 @@
+package io.tamada.node.pooler;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one PgBouncer according to its admin console, and how it differs from the wanted
+/// one.
+///
+/// @param paused whether all databases are paused, even if transactions are still running
+record Observed(boolean paused, List<Database> databases, List<Server> servers) {
+
+    /// A row of `SHOW DATABASES`.
+    record Database(String name, Target.Address address, String dbname, boolean paused) {}
+
+    /// A row of `SHOW SERVERS`.
+    ///
+    /// @param address its host is an IP address, or `unix`
+    /// @param closeNeeded whether it was opened before a change of the configuration. Before
+    ///   PgBouncer 1.24, any `RELOAD` sets this if TLS to the server is allowed.
+    record Server(String database, Target.Address address, boolean active, boolean closeNeeded) {}
+
+    boolean hasTransactions() {
+        return servers.stream().anyMatch(Server::active);
+    }
+
+    List<String> pausedDatabases() {
+        return databases.stream().filter(Database::paused).map(Database::name).toList();
+    }
+
+    /// Returns why new connections do not go to the wanted address; null if they do.
+    @Nullable String misdirection(IncludeFile file, Target.Address wanted) {
+        for (Database database : databases) {
+            boolean managed =
+                    database.name().equals(IncludeFile.MARKER)
+                            || file.databases().containsKey(database.name());
+            if (managed && !database.address().equals(wanted)) {
+                return "connects to " + database.address() + " instead of " + wanted;
+            }
+        }
+        String checksum = file.checksum(wanted);
+        return databases.stream().anyMatch(database -> database.dbname().equals(checksum))
+                ? null
+                : "has not loaded " + file.path() + ", which names " + wanted;
+    }
+
+    /// Returns the databases that are configured for the wanted address, but have a transaction on
+    /// another server. PgBouncer closes idle connections itself.
+    ///
+    /// @param isWanted whether an IP address belongs to the wanted host
+    List<String> busyElsewhere(Target.Address wanted, Predicate<InetAddress> isWanted) {
+        return databases.stream()
+                .filter(database -> database.address().equals(wanted))
+                .map(Database::name)
+                .filter(name ->
+                        servers.stream()
+                                .filter(server -> server.database().equals(name))
+                                .filter(server -> server.active() && server.closeNeeded())
+                                .anyMatch(server -> !isAt(server.address(), wanted, isWanted)))
+                .toList();
+    }
+
+    private static boolean isAt(
+            Target.Address server, Target.Address wanted, Predicate<InetAddress> isWanted) {
+        return server.port() == wanted.port()
+                && !server.host().equals("unix")
+                && isWanted.test(InetAddress.ofLiteral(server.host()));
+    }
+}

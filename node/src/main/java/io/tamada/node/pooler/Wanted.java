@@ -1,0 +1,50 @@
+package io.tamada.node.pooler;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.time.Deadline;
+import org.jspecify.annotations.Nullable;
+
+/// The wanted state of a member's PgBouncer instances.
+///
+/// @param target null until a leader has been seen; it stays while the cluster has none
+/// @param hold null if clients should be served
+record Wanted(@Nullable Target target, @Nullable Hold hold) {
+
+    static final Wanted UNKNOWN = new Wanted(null, null);
+
+    /// A pause that a leader has requested.
+    ///
+    /// @param until when it ends at the latest
+    record Hold(MemberName leader, Deadline until) {}
+
+    Wanted with(@Nullable Hold next) {
+        return new Wanted(target, next);
+    }
+
+    /// Follows the leader once it serves clients, which also ends the pause of its predecessor.
+    /// Paused instances follow it earlier, so that only `RESUME` remains after the promotion.
+    ///
+    /// @param view read after the pause was requested
+    Wanted after(ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        String url = leader == null ? null : leader.connUrl();
+        if (leader == null || url == null || (hold == null && !serves(leader))) {
+            return this;
+        }
+        boolean succeeded = hold != null && !hold.leader().equals(leader.name()) && serves(leader);
+        return new Wanted(new Target(leader.name(), url), succeeded ? null : hold);
+    }
+
+    /// A leader with the role `promoted` is still in recovery.
+    static boolean serves(@Nullable MemberStatus leader) {
+        return leader != null
+                && leader.isRunning()
+                && leader.knownRole()
+                        .filter(role ->
+                                role == MemberRole.PRIMARY || role == MemberRole.STANDBY_LEADER)
+                        .isPresent();
+    }
+}

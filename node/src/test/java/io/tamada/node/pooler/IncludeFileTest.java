@@ -1,0 +1,73 @@
+package io.tamada.node.pooler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class IncludeFileTest {
+
+    private static final Target.Address PRIMARY = new Target.Address("10.0.0.1", 5432);
+
+    @TempDir private Path folder;
+
+    private IncludeFile file(String content, String mode) throws IOException {
+        Path path = Files.writeString(folder.resolve("primary.ini"), content);
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+        return new IncludeFile(path, Map.of("*", "pool_size=5"));
+    }
+
+    /// The same inode keeps its owner, group and ACL.
+    @Test
+    void aWritableFileKeepsItsInodeAndLosesAllOldContent() throws IOException {
+        IncludeFile file = file("old = host=elsewhere\n".repeat(50), "rw-r-----");
+        Object inode = Files.getAttribute(file.path(), "unix:ino");
+        assertThat(file.names(PRIMARY)).isFalse();
+
+        file.write(PRIMARY);
+
+        assertThat(Files.getAttribute(file.path(), "unix:ino")).isEqualTo(inode);
+        assertThat(file.path())
+                .content()
+                .contains("* = host=10.0.0.1 port=5432 pool_size=5\n")
+                .doesNotContain("elsewhere");
+        assertThat(file.names(PRIMARY)).isTrue();
+        assertThat(file.names(new Target.Address("10.0.0.1", 5433))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rw-r-----", "r--r-----"})
+    void theGroupAndTheModeAreKept(String mode) throws IOException {
+        IncludeFile file = file("", mode);
+        Object primaryGroup = Files.getAttribute(file.path(), "unix:gid");
+        Optional<Integer> other =
+                Files.readAllLines(Path.of("/proc/self/status")).stream()
+                        .filter(line -> line.startsWith("Groups:"))
+                        .flatMap(line -> Stream.of(line.split("\\D+", -1)))
+                        .filter(group -> !group.isEmpty())
+                        .map(Integer::valueOf)
+                        .filter(group -> !group.equals(primaryGroup))
+                        .findFirst();
+        if (other.isPresent()) {
+            Files.setAttribute(file.path(), "unix:gid", other.get());
+        }
+
+        file.write(PRIMARY);
+
+        assertThat(file.names(PRIMARY)).isTrue();
+        assertThat(Files.getPosixFilePermissions(file.path()))
+                .isEqualTo(PosixFilePermissions.fromString(mode));
+        assumeTrue(other.isPresent(), "this user has no supplementary group");
+        assertThat(Files.getAttribute(file.path(), "unix:gid")).isEqualTo(other.orElseThrow());
+    }
+}

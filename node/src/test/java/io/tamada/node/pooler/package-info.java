@@ -1,0 +1,4 @@
+@NullMarked
+package io.tamada.node.pooler;
+
+import org.jspecify.annotations.NullMarked;
