@@ -74,6 +74,9 @@ public final class Benchmark {
             if (run == 1 && wants(flags, "load")) {
                 benchmark.underLoad();
             }
+            if (wants(flags, "pooler")) {
+                benchmark.throughPoolers(run);
+            }
             if (wants(flags, "fencing")) {
                 benchmark.margins(run);
             }
@@ -147,6 +150,25 @@ public final class Benchmark {
                                 "shared_buffers: 1GB",
                                 "max_wal_size: 4GB"));
                 play(contender, Trial::switchOverUnderLoad);
+                stop(contender);
+            }
+        }
+    }
+
+    /// Patroni does not manage PgBouncer.
+    private void throughPoolers(int run) throws IOException, InterruptedException {
+        for (Contender contender : contenders) {
+            if (!contender.isEmbedded() && !contender.software().isPatroni()) {
+                Path own =
+                        Files.createDirectories(
+                                folder.resolve(
+                                        "run-pooler" + run + "-" + contenders.indexOf(contender)));
+                running.put(contender, new Trial(contender, own, programs, screen));
+                play(
+                        contender,
+                        trial ->
+                                trial.handOverThroughPoolers(
+                                        folder.resolve("pgbouncer/bin/pgbouncer")));
                 stop(contender);
             }
         }

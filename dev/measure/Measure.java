@@ -14,6 +14,12 @@ enum Measure {
             Budget.ratioAtMost(1 / 2.0, "1/2")),
     POSTMASTER_KILLED("postmaster killed: write gap", "s", Budget.ratioAtMost(1 / 20.0, "1/20")),
     AGENT_STOPPED("agent stopped (SIGTERM): write gap", "s"),
+    POOLED_SWITCHOVER("switchover: longest client delay through PgBouncer", "s"),
+    POOLED_SWITCHOVER_EXTRA(
+            "… beyond the write gap of that switchover", "s", Budget.atMost(0.3, "0.3 s")),
+    POOLED_STOP("agent stopped: longest client delay through PgBouncer", "s"),
+    POOLED_STOP_EXTRA("… beyond the write gap of that stop", "s", Budget.atMost(0.3, "0.3 s")),
+    POOLED_ERRORS("client errors through PgBouncer", "", Budget.atMost(0, "0")),
     AGENT_RESTARTED("agent killed and restarted: until `GET /primary` succeeds", "s"),
     HOST_LOST(
             "host lost just after a lease renewal: write gap",

@@ -5,6 +5,8 @@ import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Host;
 import io.tamada.harness.Member;
+import io.tamada.harness.PgBouncer;
+import io.tamada.harness.PooledClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +50,7 @@ final class Trial implements AutoCloseable {
     private final Optional<EtcdStore> server;
     private final Cluster cluster;
     private final Set<Long> lost = new HashSet<>();
+    private final List<PgBouncer> poolers = new ArrayList<>();
     private List<NodeWriter> writers = List.of();
     private int writersMade;
 
@@ -253,6 +256,57 @@ final class Trial implements AutoCloseable {
         }
     }
 
+    /// Changes the primary while a client writes through a PgBouncer beside each member.
+    void handOverThroughPoolers(Path pgbouncer) throws IOException, InterruptedException {
+        List<PooledClient> clients = new ArrayList<>();
+        try {
+            for (Member member : cluster.members()) {
+                poolers.add(new PgBouncer(pgbouncer, member, "pause_timeout: 10"));
+            }
+            startDcs();
+            cluster.start();
+            startWriting("PgBouncer");
+            poolers.forEach(pooler -> clients.add(new PooledClient(pooler)));
+            clients.forEach(PooledClient::awaitCommit);
+            int errorsAtStart = errors(clients);
+            for (int i = 0; i < REPEATS; i++) {
+                delay(
+                        clients,
+                        Measure.POOLED_SWITCHOVER,
+                        Measure.POOLED_SWITCHOVER_EXTRA,
+                        this::switchOver);
+                awaitHealthy();
+                Member stopped = primary();
+                delay(clients, Measure.POOLED_STOP, Measure.POOLED_STOP_EXTRA, stopped::terminate);
+                startAgain(stopped);
+                awaitHealthy();
+            }
+            contender.measured(Measure.POOLED_ERRORS, errors(clients) - errorsAtStart);
+        } finally {
+            clients.forEach(PooledClient::close);
+        }
+    }
+
+    private static int errors(List<PooledClient> clients) {
+        return clients.stream().mapToInt(client -> client.errors().size()).sum();
+    }
+
+    private void delay(List<PooledClient> clients, Measure whole, Measure extra, Event event)
+            throws IOException, InterruptedException {
+        clients.forEach(PooledClient::takeLongestDelay);
+        long from = System.nanoTime();
+        event.happen();
+        screen.await("writes resume", TIMEOUT, () -> isAcceptedSince(from));
+        clients.forEach(PooledClient::awaitCommit);
+        long longest =
+                clients.stream()
+                        .mapToLong(client -> client.takeLongestDelay().toNanos())
+                        .max()
+                        .orElseThrow();
+        contender.measured(whole, seconds(longest));
+        contender.measured(extra, seconds(longest - longestGapSince(from)));
+    }
+
     private Process pgbench(String... options) throws IOException {
         Member primary = primary();
         List<String> command = new ArrayList<>(List.of(postgres.resolve("pgbench").toString()));
@@ -436,6 +490,7 @@ final class Trial implements AutoCloseable {
     @Override
     public void close() {
         stopWriting();
+        poolers.forEach(PgBouncer::close);
         cluster.close();
     }
 }
