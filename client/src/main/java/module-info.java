@@ -2,10 +2,10 @@
 // The ctl module is built later, so the compiler cannot resolve the qualified exports.
 @SuppressWarnings("module")
 module io.tamada.client {
+    requires transitive io.tamada.dcs;
     requires transitive io.tamada.ha;
     requires transitive java.sql;
     requires io.tamada.configuration;
-    requires io.tamada.dcs;
     requires io.tamada.jdbc;
     requires java.net.http;
     requires static org.jspecify;

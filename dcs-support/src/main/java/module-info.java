@@ -7,5 +7,6 @@ module io.tamada.dcs {
     requires transitive java.net.http;
 
     exports io.tamada.dcs;
+    exports io.tamada.dcs.health;
     exports io.tamada.dcs.tls;
 }

@@ -2,6 +2,28 @@
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
+  - name: the best verdict of the members counts
+    interval: 1m
+    input_series:
+      - {series: 'tamada_cluster_health{scope="demo", name="a"}', values: '1x15 2x5'}
+      - {series: 'tamada_cluster_health{scope="demo", name="b"}', values: '2x21'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: ClusterDegraded}
+      - {eval_time: 12m, alertname: ClusterUnavailable}
+      - eval_time: 12m
+        alertname: ClusterDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: demo}
+            exp_annotations:
+              summary: Cluster demo is degraded
+              description: 'Run `tamadactl doctor demo` to see the reasons, and whether a failover would succeed.'
+      - eval_time: 19m
+        alertname: ClusterUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo}
+            exp_annotations:
+              summary: Cluster demo is unavailable
+              description: 'Run `tamadactl doctor demo` to see the reasons.'
   - name: a failover within a minute does not alert, but a cluster that stays without a primary does
     interval: 15s
     input_series:

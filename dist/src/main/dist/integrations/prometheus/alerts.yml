@@ -3,6 +3,22 @@
 groups:
   - name: tamada
     rules:
+      - alert: ClusterUnavailable
+        # Tamada only. The best verdict counts: a member that is cut off cannot see the leader.
+        expr: min by (scope) (tamada_cluster_health) == 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster {{ $labels.scope }} is unavailable
+          description: 'Run `tamadactl doctor {{ $labels.scope }}` to see the reasons.'
+      - alert: ClusterDegraded
+        # Tamada only.
+        expr: min by (scope) (tamada_cluster_health) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.scope }} is degraded
+          description: 'Run `tamadactl doctor {{ $labels.scope }}` to see the reasons, and whether a failover would succeed.'
       - alert: ClusterWithoutPrimary
         expr: sum by (scope) (patroni_primary) + sum by (scope) (patroni_standby_leader) == 0
         for: 1m

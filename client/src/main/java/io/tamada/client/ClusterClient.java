@@ -13,6 +13,7 @@ import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.RollingRestart;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.configuration.ConfigurationReader;
+import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
@@ -73,6 +74,12 @@ public final class ClusterClient implements AutoCloseable {
     /// Returns the members, sorted by name.
     public List<ClusterMember> members() {
         return state().members();
+    }
+
+    /// Asks all members, and returns whether the cluster is healthy, why not, and what a failover
+    /// would do now. A member that does not respond within two seconds is unreachable.
+    public ClusterHealth health() {
+        return access.health(access.dcs().read());
     }
 
     /// Returns the timeline switches, oldest first.

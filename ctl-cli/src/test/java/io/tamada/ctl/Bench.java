@@ -1,6 +1,7 @@
 package io.tamada.ctl;
 
 import io.tamada.client.ClusterClient;
+import io.tamada.dcs.Json;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
@@ -39,6 +40,7 @@ public final class Bench implements AutoCloseable {
     final Path home;
     private final String id = UUID.randomUUID().toString();
     private final MemoryProvider.Shelf shelf;
+    private final Map<String, FakeMembers> reporting = new HashMap<>();
     private boolean terminal;
     private ScriptedConsole console = new ScriptedConsole(false);
     private int pausesLeft = 50;
@@ -133,6 +135,38 @@ public final class Bench implements AutoCloseable {
                         + "\"replay_lsn\":50331744,\"receive_lsn\":50331744,\"replication_state\":\"streaming\",\"timeline\":1}");
     }
 
+    /// Gives each member an API of its own, at which it reports what its key says now.
+    Bench reporting() {
+        for (KeyValueStore.Entry entry : store("/service/batman").entries()) {
+            if (entry.key().startsWith("members/") && entry.value().contains(members.url())) {
+                Map<String, @Nullable Object> status =
+                        new HashMap<>(Json.parseObject(entry.value()));
+                Object position = status.getOrDefault("xlog_location", status.get("receive_lsn"));
+                if (position != null) {
+                    status.put(
+                            "xlog",
+                            Map.of(
+                                    "primary".equals(status.get("role"))
+                                            ? "location"
+                                            : "received_location",
+                                    position));
+                }
+                status.put("server_version", 150_018);
+                status.put("tamada", Map.of("version", "1.0"));
+                FakeMembers api = api(entry.key().substring("members/".length()));
+                api.answer("GET /health", 200, Json.compact(status))
+                        .answer("GET /patroni", 200, Json.compact(status));
+                key(entry.key(), entry.value().replace(members.url(), api.url()));
+            }
+        }
+        return this;
+    }
+
+    /// The API that [#reporting()] gives a member.
+    FakeMembers api(String member) {
+        return reporting.computeIfAbsent(member, _ -> new FakeMembers());
+    }
+
     /// Called each time the tool waits; at most so many times, then the operator leaves.
     Bench whileWaiting(int times, Runnable action) {
         pausesLeft = times;
@@ -198,6 +232,7 @@ public final class Bench implements AutoCloseable {
     @Override
     public void close() {
         members.close();
+        reporting.values().forEach(FakeMembers::close);
         MemoryProvider.remove(id);
     }
 }

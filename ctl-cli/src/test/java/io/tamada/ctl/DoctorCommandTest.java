@@ -13,19 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorCommandTest {
 
-    private static final String WELL =
-            "{\"state\":\"running\",\"role\":\"replica\",\"server_version\":150018,"
-                    + "\"xlog\":{\"received_location\":50331744},\"patroni\":{\"version\":\"4.1.4\"},"
-                    + "\"tamada\":{\"version\":\"1.0\"}}";
-
     @TempDir Path home;
     private Bench bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
-        bench.members.answer("GET /patroni", 200, WELL);
-        bench.members.answer("GET /live", 200, "{\"at\":\"2026-11-23T18:00:00+00:00\"}");
+        bench = new Bench(home).pair().reporting();
     }
 
     @AfterEach
@@ -57,11 +50,11 @@ class DoctorCommandTest {
                 .key("failover", "{\"member\":\"pg1\"}")
                 .key(
                         "members/pg1",
-                        "{\"conn_url\":\"postgres://127.0.0.1:15431/postgres\",\"api_url\":\"http://127.0.0.1:1/patroni\","
+                        "{\"conn_url\":\"postgres://127.0.0.1:15431/postgres\",\"api_url\":\"API\","
                                 + "\"state\":\"running\",\"role\":\"replica\",\"xlog_location\":50331744,\"timeline\":7,"
                                 + "\"pending_restart\":true,\"pending_restart_reason\":"
                                 + "{\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"200\"}}}");
-        Bench.Ran ran = bench.run("doctor");
+        Bench.Ran ran = bench.reporting().run("doctor");
         Golden.check("doctor-ill", ran.out());
         assertThat(ran.code()).isEqualTo(1);
     }
@@ -71,14 +64,41 @@ class DoctorCommandTest {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"xlog_location\":50331744,\"timeline\":1}");
-        assertThat(bench.run("doctor").out()).contains("replication is broken");
-        bench.members.answer(
-                "GET /patroni",
-                200,
-                WELL.replace(
-                        "{\"state\"",
-                        "{\"replication\":[{\"application_name\":\"pg1\",\"state\":\"streaming\"}],\"state\""));
-        assertThat(bench.run("doctor").out()).endsWith("All checks passed\n");
+        assertThat(bench.reporting().run("doctor").out())
+                .contains(
+                        "replication is broken", "no member can take over", "pg1 receives no WAL");
+        bench.key(
+                "members/pg0",
+                """
+                {"api_url":"API","state":"running","role":"primary","xlog_location":50331744,
+                 "replication":[{"application_name":"pg1","state":"streaming"}]}
+                """);
+        assertThat(bench.reporting().run("doctor").out())
+                .contains("cluster: pg0 is the leader\n")
+                .endsWith("All checks passed\n");
+    }
+
+    @Test
+    void inSynchronousModeOnlyASynchronousStandbyCanTakeOver() {
+        bench.key("config", "{\"synchronous_mode\":true}").key("sync", "{\"leader\":\"pg0\"}");
+        assertThat(bench.run("doctor").out())
+                .contains(
+                        "no member can take over",
+                        "A failover would fail: pg1 is not a synchronous standby")
+                .doesNotContain("1 can take over");
+        bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
+        assertThat(bench.run("doctor").out())
+                .contains("1 can take over", "A failover would promote pg1 and lose no commits");
+    }
+
+    @Test
+    void aLeaderThatDoesNotRespondIsAnOutage() {
+        bench.api("pg0").answer("GET /health", 502, "Bad Gateway");
+        Bench.Ran ran = bench.run("doctor");
+        assertThat(ran.out())
+                .contains("problem  health: unavailable, 1 of 2 members healthy")
+                .doesNotContain("pg0 is the leader");
+        assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test

@@ -57,12 +57,13 @@ class ListCommandTest {
                 .key(
                         "members/pg4",
                         "{\"conn_url\":\"postgres://10.0.0.4:5432/postgres\",\"state\":\"running\",\"role\":\"replica\","
-                                + "\"xlog_location\":60331744,\"replication_state\":\"streaming\",\"timeline\":1}");
+                                + "\"xlog_location\":60331744,\"replication_state\":\"streaming\",\"timeline\":1}")
+                .reporting();
     }
 
     @Test
     void aTableIsDrawnLikeThat() {
-        Bench.Ran ran = bench.pair().run("list");
+        Bench.Ran ran = bench.pair().reporting().run("list");
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).isEmpty();
         Golden.check("list-pair", ran.out());
@@ -83,7 +84,7 @@ class ListCommandTest {
                         "{\"state\":\"creating replica\",\"role\":\"replica\","
                                 + "\"progress\":\"45% of 1200 MB, 80.0 MB/s, 8 s left\"}");
         assertThat(bench.run("list").out())
-                .endsWith(" pg1, creating replica: 45% of 1200 MB, 80.0 MB/s, 8 s left\n");
+                .contains(" pg1, creating replica: 45% of 1200 MB, 80.0 MB/s, 8 s left\n");
     }
 
     @Test
@@ -92,14 +93,44 @@ class ListCommandTest {
                 .key(
                         "members/pg1",
                         "{\"state\":\"running\",\"role\":\"replica\",\"alarm\":\"reinitialize it\"}");
-        assertThat(bench.run("list").out()).endsWith(" ALARM, pg1: reinitialize it\n");
+        assertThat(bench.run("list").out()).contains(" ALARM, pg1: reinitialize it\n");
         assertThat(bench.run("list -f json").out()).doesNotContain("ALARM");
         assertThat(bench.run("why").out()).contains("ALARM, pg1: reinitialize it\n");
     }
 
     @Test
+    void aLostMemberIsMissingInTheFooterButHasNoRow() {
+        bench.pair()
+                .reporting()
+                .key("status", "{\"optime\":50331744,\"retain_slots\":[\"pg0\",\"pg1\",\"pg2\"]}");
+        assertThat(bench.run("list").out())
+                .contains(" Health: degraded, 2 of 3 members healthy.", " ALARM, pg2: is missing")
+                .doesNotContain("| pg2");
+    }
+
+    @Test
+    void formatsForProgramsAskNoMember() {
+        bench.pair().run("list -f json");
+        assertThat(bench.members.requests()).isEmpty();
+    }
+
+    @Test
+    void anUnusableCertificateCostsOnlyTheVerdict() {
+        Bench.Ran ran =
+                bench.pair()
+                        .config(
+                                "scope: batman\nctl: {certfile: "
+                                        + home.resolve("none.pem")
+                                        + "}\n")
+                        .run("list");
+        assertThat(ran.code()).isZero();
+        assertThat(ran.out()).contains("| pg1 ").doesNotContain("Health");
+        assertThat(ran.err()).startsWith("Warning: cannot ask the members").contains("none.pem");
+    }
+
+    @Test
     void extendedShowsEmptyColumnsToo() {
-        Golden.check("list-extended", bench.pair().run("list -e").out());
+        Golden.check("list-extended", bench.pair().reporting().run("list -e").out());
     }
 
     @Test

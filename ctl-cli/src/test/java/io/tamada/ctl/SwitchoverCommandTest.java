@@ -58,11 +58,10 @@ class SwitchoverCommandTest {
 
     @Test
     void aRehearsalShowsEachConditionAndChangesNothing() {
-        answersAs(",\"tamada\":{\"version\":\"1.0\"}");
-        Bench.Ran ran = bench.run("switchover --dry-run");
+        Bench.Ran ran = bench.reporting().run("switchover --dry-run");
         Golden.check("switchover-dry-run", ran.out());
         assertThat(ran.code()).isZero();
-        assertThat(bench.members.requests()).allSatisfy(r -> assertThat(r).startsWith("GET "));
+        assertThat(bench.api("pg0").requests()).isNotEmpty().allMatch(r -> r.startsWith("GET "));
         assertThat(bench.valueOf("failover")).isEmpty();
     }
 
@@ -74,10 +73,24 @@ class SwitchoverCommandTest {
                         "members/pg1",
                         "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"timeline\":1}");
         Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
-        assertThat(ran.out()).contains("problem  pg1: not streaming\n");
+        assertThat(ran.out()).contains("problem  pg1: receives no WAL\n");
         assertThat(ran.err())
                 .isEqualTo("Error: The switchover would be refused; nothing was changed\n");
         assertThat(ran.code()).isEqualTo(1);
+    }
+
+    @Test
+    void aRehearsalWarnsOfAPoolerThatCannotBePaused() {
+        bench.reporting()
+                .key(
+                        "members/pg2",
+                        """
+                        {"state":"stopped","alarms":[{"code":"pooler_unreachable","message":"no PgBouncer"}]}
+                        """);
+        Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
+        assertThat(ran.out())
+                .contains("warning  pg2: no PgBouncer; clients of that PgBouncer may see errors");
+        assertThat(ran.code()).isZero();
     }
 
     @Test

@@ -119,6 +119,23 @@ class WhyCommandTest {
     }
 
     @Test
+    void anAbandonedSwitchoverFollowsTheLeader() {
+        member("pg2")
+                .answer(
+                        REQUEST,
+                        200,
+                        """
+                        [{"at": "2026-12-26T06:12:10Z", "rule": "leads", "decision": "no action"},
+                         {"at": "2026-12-26T06:12:20Z", "rule": "clear_request", "decision": "clearing the request: pg0 lags"},
+                         {"at": "2026-12-26T06:12:21Z", "rule": "leads", "decision": "no action"}]
+                        """);
+        assertThat(bench.run("why").out().lines())
+                .element(1)
+                .isEqualTo(
+                        "Abandoned switchover or failover at 2026-12-26 06:12:20: clearing the request: pg0 lags");
+    }
+
+    @Test
     void unhealthyMembersFollowTheLeader() {
         publish("pg0", "\"state\":\"running\"");
         bench.key("members/pg1", "{\"state\":\"running\"}");

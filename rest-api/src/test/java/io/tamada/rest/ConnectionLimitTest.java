@@ -112,14 +112,14 @@ class ConnectionLimitTest {
                             "GET /events HTTP/1.1\r\nHost: x\r\n\r\n"
                                     .getBytes(StandardCharsets.US_ASCII));
         }
-        Eventually.await("all listen", () -> node.listeners.size() == MOST);
+        Eventually.await("all listen", () -> node.streams() == MOST);
         HaEvent event = new HaEvent.LeaseLost(Instant.EPOCH, "x".repeat(100_000));
         Eventually.await(
                 "all are cut off",
                 Duration.ofSeconds(60),
                 () -> {
                     node.tell(event);
-                    return node.listeners.isEmpty();
+                    return node.streams() == 0;
                 });
         for (Socket reader : readers) {
             reader.close();

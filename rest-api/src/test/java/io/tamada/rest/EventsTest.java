@@ -91,7 +91,7 @@ class EventsTest {
                 "the reader is forgotten",
                 () -> {
                     node.tell(new HaEvent.StoreBack(AT));
-                    return node.listeners.isEmpty();
+                    return node.streams() == 0;
                 });
     }
 
@@ -104,7 +104,7 @@ class EventsTest {
                     Duration.ofSeconds(60),
                     () -> {
                         node.tell(new HaEvent.LeaseLost(AT, longSentence));
-                        return node.listeners.isEmpty();
+                        return node.streams() == 0;
                     });
             assertThat(RawHttp.get(server.address(), "/live").status()).isEqualTo(200);
         }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class FakeNode implements HaNode {
     final List<JournalEntry> journal = new ArrayList<>();
     final Map<MemberName, PeerAnswer> peerAnswers = new HashMap<>();
     volatile HaStatus status;
+
+    /// The status documents of other members, by member name and path.
+    final Map<String, String> documents = new ConcurrentHashMap<>();
 
     /// What another look would find; null for nothing new.
     volatile @Nullable HaStatus unseen;
@@ -124,6 +128,11 @@ public final class FakeNode implements HaNode {
         return () -> listeners.remove(listener);
     }
 
+    /// The number of event streams. The server itself is the first listener.
+    int streams() {
+        return listeners.size() - 1;
+    }
+
     void tell(HaEvent event) {
         listeners.forEach(listener -> listener.on(event));
     }
@@ -143,6 +152,10 @@ public final class FakeNode implements HaNode {
         public Reply forward(
                 Peer to, String method, String path, @Nullable String body, Deadline by) {
             relayed.add(to.name() + " " + method + " " + path + " " + body);
+            String document = documents.get(to.name() + path);
+            if (document != null) {
+                return new Reply.Answered(200, "application/json", document);
+            }
             return to.apiUrl().contains(":1/")
                     ? new Reply.Silent("not there")
                     : new Reply.Answered(200, "text/plain", "restarted successfully");

@@ -1,6 +1,9 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ProgressListener;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.HealthFacts;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -13,6 +16,9 @@ import java.util.stream.Collectors;
 /// listener.
 public record ClusterAccess(
         ClusterDcs dcs, MemberApi api, TimeSource time, Pauses pauses, ProgressListener progress) {
+
+    /// As long as the members wait for each other in an election.
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /// @throws InvalidRequest when there is no such member
     public MemberStatus member(String name) {
@@ -36,6 +42,25 @@ public record ClusterAccess(
 
     public MemberFacts facts(MemberStatus member) {
         return facts(List.of(member)).getFirst();
+    }
+
+    /// Asks the members of a group that was just read, and judges it.
+    public ClusterHealth health(GroupView group) {
+        return ClusterHealth.of(
+                HealthFacts.collect(
+                        dcs.name(),
+                        group.view(),
+                        group.settings(),
+                        true,
+                        (members, path) ->
+                                MemberFacts.concurrently(members, member -> report(member, path))));
+    }
+
+    private MemberReport report(MemberStatus member, String path) {
+        RestReply reply = api.call(member, "GET", path, null, REPORT_TIMEOUT);
+        return reply instanceof RestReply.Answered(_, String body)
+                ? MemberReport.parse(body)
+                : MemberReport.unreachable(reply.details());
     }
 
     /// Polls until a condition holds.

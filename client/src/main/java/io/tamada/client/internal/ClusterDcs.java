@@ -11,7 +11,6 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.Initialization;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -104,10 +103,7 @@ public final class ClusterDcs implements AutoCloseable {
         int last = COORDINATOR;
         for (int number = COORDINATOR; number <= last + GAP_MAX + 1; number++) {
             GroupView view = read(number);
-            boolean exists =
-                    !view.members().isEmpty()
-                            || !(view.view().initialization() instanceof Initialization.Absent);
-            if (exists || number == COORDINATOR) {
+            if (view.exists() || number == COORDINATOR) {
                 result.add(view);
                 last = number;
             }

@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -19,6 +20,12 @@ public record GroupView(@Nullable Integer group, ClusterView view, ClusterSettin
         ConfigDocument config =
                 view.config() == null ? ConfigDocument.EMPTY : view.config().value();
         return new GroupView(group, view, ClusterSettings.of(config));
+    }
+
+    /// Whether the DCS has any trace of the cluster or group.
+    public boolean exists() {
+        return !view.members().isEmpty()
+                || !(view.initialization() instanceof Initialization.Absent);
     }
 
     public List<MemberStatus> members() {

@@ -1,12 +1,14 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.Verdict;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.FailoverOutlook;
+import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,16 +19,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The checks of `tamadactl doctor`: current problems and risks of a running cluster.
+/// The checks of `tamadactl doctor`: the reasons of the [verdict][ClusterHealth], and the risks
+/// that do not affect it.
 ///
 /// @param cluster the cluster name, for the suggested commands
 /// @param view the state in the DCS
-/// @param members the status that each member reports, in the order of the view
+/// @param members the status of each member that responds, in the order of the view
 /// @param dcsLatency the DCS read latency
 /// @param storeServers the servers of an embedded DCS; otherwise empty
 public record HealthCheck(
         String cluster,
         GroupView view,
+        ClusterHealth health,
         List<MemberFacts> members,
         Duration dcsLatency,
         List<StoreServers.Server> storeServers) {
@@ -39,38 +43,55 @@ public record HealthCheck(
 
     private static final long SLOT_KEEPS_MAX = 1L << 30;
 
+    /// The result for one group.
+    ///
+    /// @param group null without Citus
+    public record Report(@Nullable Integer group, ClusterHealth health, List<Verdict> checks) {}
+
     /// Reads the DCS, queries all members and checks each group.
     ///
     /// @throws InvalidRequest if the cluster does not exist
-    public static List<Verdict> run(ClusterAccess access) {
+    public static List<Report> run(ClusterAccess access) {
         ClusterDcs dcs = access.dcs();
         Duration latency = dcs.readLatency();
-        List<Verdict> found = new ArrayList<>();
+        List<Report> found = new ArrayList<>();
         for (GroupView view : dcs.readAll()) {
-            if (view.members().isEmpty()
-                    && view.view().initialization() instanceof Initialization.Absent) {
+            if (!view.exists()) {
                 throw new InvalidRequest(
                         "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
                                 .formatted(dcs.name()));
             }
-            found.addAll(
+            ClusterHealth health = access.health(view);
+            HealthCheck check =
                     new HealthCheck(
-                                    dcs.name(),
-                                    view,
-                                    access.facts(view.members()),
-                                    latency,
-                                    dcs.ownStoreServers())
-                            .verdicts());
+                            dcs.name(),
+                            view,
+                            health,
+                            access.facts(reachable(view, health)),
+                            latency,
+                            dcs.ownStoreServers());
+            found.add(new Report(view.group(), health, check.verdicts()));
         }
         return found;
+    }
+
+    private static List<MemberStatus> reachable(GroupView view, ClusterHealth health) {
+        List<String> unreachable =
+                health.reasons().stream()
+                        .filter(r -> r.alarm().is(HealthReasons.UNREACHABLE))
+                        .map(ClusterHealth.Reason::about)
+                        .toList();
+        return view.members().stream()
+                .filter(m -> !unreachable.contains(m.name().value()))
+                .toList();
     }
 
     private List<Verdict> verdicts() {
         List<Verdict> found = new ArrayList<>();
         store(found);
         leader(found);
-        synchronous(found);
         requests(found);
+        health.reasons().forEach(reason -> found.add(verdict(reason)));
         members.forEach(m -> member(m, found));
         succession(found);
         slots(found);
@@ -107,43 +128,17 @@ public record HealthCheck(
 
     private void leader(List<Verdict> found) {
         MemberStatus leader = view.leader();
-        if (view.leaderName() == null) {
-            found.add(Verdict.problem("cluster", "there is no leader", "tamadactl why " + cluster));
-        } else if (leader == null) {
-            found.add(
-                    Verdict.problem(
-                            "cluster",
-                            view.leaderName() + " holds the leader key but has no member key",
-                            "check its log"));
-        } else {
-            found.add(
-                    Verdict.ok(
-                            "cluster",
-                            "%s is the leader on timeline %s"
-                                    .formatted(leader.name(), leader.timeline())));
-        }
-        if (view.settings().paused()) {
-            found.add(
-                    Verdict.warning(
-                            "cluster",
-                            "paused; automatic failover is disabled",
-                            "tamadactl resume " + cluster));
+        if (leader != null && leader.name().value().equals(health.leader())) {
+            String timeline = leader.timeline() == null ? "" : " on timeline " + leader.timeline();
+            found.add(Verdict.ok("cluster", leader.name() + " is the leader" + timeline));
         }
     }
 
-    private void synchronous(List<Verdict> found) {
-        var mode = view.settings().replication();
-        int listed = view.view().sync().value().standbys().size();
-        if (!mode.isSynchronous() || listed >= mode.wanted()) {
-            return;
-        }
-        String says =
-                "%d of %d synchronous standbys are available".formatted(listed, mode.wanted());
-        String advice = "check that the replicas are streaming: tamadactl list " + cluster;
-        found.add(
-                listed > 0 || !mode.isStrict()
-                        ? Verdict.warning("replication", says, advice)
-                        : Verdict.problem("replication", says + "; commits are blocked", advice));
+    private static Verdict verdict(ClusterHealth.Reason reason) {
+        Alarm alarm = reason.alarm();
+        return alarm.severity() == Alarm.Severity.CRITICAL
+                ? Verdict.problem(reason.about(), alarm.message(), alarm.remedy())
+                : Verdict.warning(reason.about(), alarm.message(), alarm.remedy());
     }
 
     private void requests(List<Verdict> found) {
@@ -169,33 +164,13 @@ public record HealthCheck(
     private void member(MemberFacts facts, List<Verdict> found) {
         MemberStatus m = facts.member();
         int before = found.size();
-        if (m.alarm() != null) {
-            found.add(Verdict.problem(facts.name(), m.alarm(), ""));
-        }
+
         if (facts.isUnfenced()) {
             found.add(
                     Verdict.warning(
                             facts.name(),
                             "the leader runs without fencing, so a killed or frozen agent can cause split-brain",
                             "run tamada doctor on that member"));
-        }
-        if (!facts.answered()) {
-            found.add(
-                    Verdict.problem(
-                            facts.name(),
-                            "the REST API is unreachable: " + facts.problem(),
-                            "check that its agent is running, and check restapi.connect_address"));
-        }
-        if (view.isLeader(m)) {
-            if (!m.isRunning()) {
-                found.add(
-                        Verdict.problem(
-                                facts.name(),
-                                "the leader is in state '" + m.state() + "'",
-                                why(facts)));
-            }
-        } else {
-            replica(facts, found);
         }
         if (m.isRestartPending()) {
             String settings =
@@ -213,94 +188,21 @@ public record HealthCheck(
                             "pending restart" + (settings.isEmpty() ? "" : ":") + settings,
                             "tamadactl restart %s %s --pending".formatted(cluster, facts.name())));
         }
-        if (facts.flag("watchdog_failed")) {
-            found.add(
-                    Verdict.warning(
-                            facts.name(),
-                            "cannot be promoted: the watchdog or the storage is unusable, or its data has diverged",
-                            "check its log, watchdog.device and the permissions of the device"));
-        }
-        if (facts.flag("failsafe_mode_is_active")) {
-            found.add(
-                    Verdict.problem(
-                            facts.name(),
-                            "failsafe mode is active because the DCS is unreachable",
-                            "restore access to the DCS"));
-        }
-        if (found.size() == before) {
+        if (found.size() == before && health.isHealthy(facts.name())) {
             found.add(Verdict.ok(facts.name(), view.state(m) + ", " + facts.agent()));
         }
     }
 
-    private void replica(MemberFacts facts, List<Verdict> found) {
-        MemberStatus m = facts.member();
-        MemberStatus leader = view.leader();
-        if (!m.isRunning()) {
-            found.add(Verdict.problem(facts.name(), "state is '" + m.state() + "'", why(facts)));
-        } else if (!"streaming".equals(m.replicationState())
-                && members.stream().noneMatch(f -> f.sendsTo(m))) {
-            found.add(
-                    Verdict.problem(
-                            facts.name(),
-                            "replication is broken: running but not streaming",
-                            why(facts)
-                                    + "; as a last resort: tamadactl reinit %s %s"
-                                            .formatted(cluster, facts.name())));
-        }
-        Timeline theirs = leader == null ? null : leader.timeline();
-        if (theirs != null && m.timeline() != null && !theirs.equals(m.timeline())) {
-            found.add(
-                    Verdict.problem(
-                            facts.name(),
-                            "on timeline %s, but the leader is on timeline %s"
-                                    .formatted(m.timeline(), theirs),
-                            "tamadactl reinit %s %s".formatted(cluster, facts.name())));
-        }
-        long lag = lag(m);
-        if (lag > view.settings().maximumLagOnFailover()) {
-            found.add(
-                    Verdict.warning(
-                            facts.name(),
-                            "replication lag of %s exceeds maximum_lag_on_failover"
-                                    .formatted(Sizes.text(lag)),
-                            "check its disk and network throughput"));
-        }
-    }
-
-    private String why(MemberFacts facts) {
-        return "tamadactl why %s --member %s".formatted(cluster, facts.name());
-    }
-
-    /// The lag according to the last published positions; 0 if unknown.
-    private long lag(MemberStatus m) {
-        Lsn end = view.view().status().optime();
-        return m.position() == null || m.position().isZero()
-                ? 0
-                : Math.max(0, end.minus(m.position()));
-    }
-
     // ---- Cluster checks
 
-    /// Checks that there is a failover candidate.
     private void succession(List<Verdict> found) {
-        if (view.leaderName() == null) {
-            return;
+        FailoverOutlook failover = health.failover();
+        if (failover.isPossible()) {
+            found.add(
+                    Verdict.ok(
+                            "cluster",
+                            failover.candidates().size() + " can take over when the leader fails"));
         }
-        long candidates =
-                members.stream()
-                        .filter(f -> !view.isLeader(f.member()) && f.answered())
-                        .filter(f -> !f.member().tags().noFailover() && !f.flag("watchdog_failed"))
-                        .filter(f -> f.member().isRunning())
-                        .filter(f -> lag(f.member()) <= view.settings().maximumLagOnFailover())
-                        .count();
-        found.add(
-                candidates == 0
-                        ? Verdict.problem(
-                                "cluster",
-                                "no member can take over when the leader fails",
-                                "add a replica, or repair the existing ones")
-                        : Verdict.ok(
-                                "cluster", candidates + " can take over when the leader fails"));
     }
 
     /// Inactive slots retain WAL until the disk is full.

@@ -93,8 +93,13 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     : failed;
         } catch (TimeoutException e) {
             return new RestReply.NoResponse(
-                    "%s did not respond within %d seconds; it may still execute the request"
-                            .formatted(member.name(), timeout.toSeconds()));
+                    "%s did not respond within %d seconds%s"
+                            .formatted(
+                                    member.name(),
+                                    timeout.toSeconds(),
+                                    request.method().equals("GET")
+                                            ? ""
+                                            : "; it may still execute the request"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new RestReply.NoResponse(

@@ -4,6 +4,7 @@ import io.tamada.client.ClientException;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The status that a member reports over its REST API, together with its member key.
@@ -38,11 +40,15 @@ public record MemberFacts(
 
     /// Queries all members concurrently; the results are in the same order.
     public static List<MemberFacts> of(List<MemberStatus> members, MemberApi api, TimeSource time) {
+        return concurrently(members, member -> of(member, api, time));
+    }
+
+    static <T> List<T> concurrently(List<MemberStatus> members, Function<MemberStatus, T> request) {
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<MemberFacts>> asked =
-                    members.stream().map(m -> all.submit(() -> of(m, api, time))).toList();
-            List<MemberFacts> answers = new ArrayList<>();
-            for (Future<MemberFacts> each : asked) {
+            List<Future<T>> asked =
+                    members.stream().map(m -> all.submit(() -> request.apply(m))).toList();
+            List<T> answers = new ArrayList<>();
+            for (Future<T> each : asked) {
                 answers.add(each.get());
             }
             return answers;
@@ -105,12 +111,14 @@ public record MemberFacts(
 
     /// The software and its version, as in `Tamada 0.1.0`.
     public String agent() {
-        return isTamada()
-                ? "Tamada " + own("version")
-                : "Patroni "
-                        + (document.get("patroni") instanceof Map<?, ?> m
-                                ? m.get("version")
-                                : member.version());
+        if (isTamada()) {
+            return ("Tamada " + Objects.toString(own("version"), "")).strip();
+        }
+        Object version =
+                document.get("patroni") instanceof Map<?, ?> m
+                        ? m.get("version")
+                        : member.version();
+        return ("Patroni " + Objects.toString(version, "")).strip();
     }
 
     /// The `server_version_num`; 0 if PostgreSQL is not running.
@@ -149,9 +157,7 @@ public record MemberFacts(
 
     /// The member's current alarms.
     public List<Alarm> alarms() {
-        return Alarm.parse(
-                document.get("tamada") instanceof Map<?, ?> own ? own.get("alarms") : null,
-                alarm());
+        return report().alarms();
     }
 
     /// The alarms as one text; null for none.
@@ -163,17 +169,8 @@ public record MemberFacts(
         return Boolean.TRUE.equals(document.get(key));
     }
 
-    /// Whether this member streams WAL to the other. Patroni before 3.1 does not publish its
-    /// replication state, so it is taken from the sender.
-    boolean sendsTo(MemberStatus other) {
-        return document.get("replication") instanceof List<?> senders
-                && senders.stream()
-                        .anyMatch(s ->
-                                s instanceof Map<?, ?> sender
-                                        && "streaming".equals(sender.get("state"))
-                                        && other.name()
-                                                .value()
-                                                .equals(sender.get("application_name")));
+    MemberReport report() {
+        return new MemberReport(document, problem);
     }
 
     /// The reported PostgreSQL state; empty if there is none.

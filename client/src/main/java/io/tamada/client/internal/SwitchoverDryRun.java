@@ -2,13 +2,21 @@ package io.tamada.client.internal;
 
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.Verdict;
+import io.tamada.dcs.health.HealthFacts;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +48,10 @@ record SwitchoverDryRun(
     SwitchoverCheck result() {
         List<Verdict> found = new ArrayList<>();
         leader(found);
+        Eligibility rules = rules();
         List<MemberFacts> fit = new ArrayList<>();
         for (MemberFacts each : others) {
-            Verdict verdict = successor(each);
+            Verdict verdict = successor(each, rules);
             if (verdict.isOk()) {
                 fit.add(each);
             }
@@ -54,12 +63,13 @@ record SwitchoverDryRun(
                                     "not eligible: " + verdict.says(),
                                     verdict.advice()));
         }
+        poolers(found);
         Optional<MemberFacts> best =
                 fit.stream()
-                        .max(
-                                Comparator.comparing(MemberFacts::position)
-                                        .thenComparingInt(
-                                                f -> f.member().tags().failoverPriority()));
+                        .min(
+                                Comparator.comparing(
+                                        f -> (PeerAnswer.Answered) f.report().answer(),
+                                        Eligibility.BEST_FIRST));
         if (best.isEmpty() && candidate == null) {
             found.add(
                     Verdict.problem(
@@ -106,48 +116,55 @@ record SwitchoverDryRun(
         }
     }
 
+    /// The rules as the leader applies them: against its own position and history.
+    private Eligibility rules() {
+        Map<MemberName, MemberReport> reports = new HashMap<>();
+        reports.put(leader.member().name(), leader.report());
+        others.forEach(each -> reports.put(each.member().name(), each.report()));
+        Timeline timeline = leader.member().timeline();
+        return new HealthFacts("", view.view(), view.settings(), true, reports)
+                .eligibility()
+                .toReplace(
+                        end(),
+                        view.settings().maximumLagOnFailover(),
+                        timeline == null ? 0 : timeline.value(),
+                        leader.member().lineage());
+    }
+
     /// Checks a candidate, and returns the first reason why it is not eligible.
-    private Verdict successor(MemberFacts facts) {
-        MemberStatus m = facts.member();
-        String name = facts.name();
-        long lag = Math.max(0, end().minus(facts.position()));
-        long allowed = view.settings().maximumLagOnFailover();
-        if (!facts.answered()) {
-            return Verdict.problem(name, facts.problem() + "", "check that its agent is running");
+    private Verdict successor(MemberFacts facts, Eligibility rules) {
+        List<Objection> objections =
+                rules.objections(facts.member().name(), facts.report().answer());
+        if (objections.isEmpty()) {
+            long lag = Math.max(0, end().minus(facts.position()));
+            return Verdict.ok(
+                    facts.name(),
+                    "streaming; replication lag is %s, the maximum is %s"
+                            .formatted(Sizes.text(lag), Sizes.text(rules.lagMax())));
         }
-        if (m.tags().noFailover()) {
-            return Verdict.problem(name, "tagged nofailover", "");
+        Objection first = objections.getFirst();
+        String advice =
+                switch (first.reason()) {
+                    case NOFAILOVER, NOT_SYNCHRONOUS -> "";
+                    case LAG -> "wait until it has caught up";
+                    default -> "tamadactl doctor";
+                };
+        return Verdict.problem(facts.name(), first.sentence(), advice);
+    }
+
+    /// A switchover goes ahead without a PgBouncer that it cannot pause or redirect.
+    private void poolers(List<Verdict> found) {
+        for (MemberStatus member : view.members()) {
+            member.alarms().stream()
+                    .filter(alarm -> alarm.code().startsWith("pooler_"))
+                    .forEach(alarm ->
+                            found.add(
+                                    Verdict.warning(
+                                            member.name().value(),
+                                            alarm.message()
+                                                    + "; clients of that PgBouncer may see errors",
+                                            alarm.remedy())));
         }
-        if (facts.flag("watchdog_failed")) {
-            return Verdict.problem(
-                    name,
-                    "cannot be promoted: the watchdog or the storage is unusable, or its data has diverged",
-                    "check its log");
-        }
-        if (view.settings().replication().isSynchronous()
-                && view.view().sync().value().isActive()
-                && !view.view().sync().value().lists(m.name())) {
-            return Verdict.problem(
-                    name, "not a synchronous standby, so it may lack committed transactions", "");
-        }
-        if (!"streaming".equals(m.replicationState()) && !leader.sendsTo(m)) {
-            return Verdict.problem(name, "not streaming", "tamadactl doctor");
-        }
-        if (leader.member().timeline() != null
-                && !leader.member().timeline().equals(m.timeline())) {
-            return Verdict.problem(
-                    name, "on a different timeline than the leader: " + m.timeline(), "");
-        }
-        return lag > allowed
-                ? Verdict.problem(
-                        name,
-                        "replication lag is %s, the maximum is %s"
-                                .formatted(Sizes.text(lag), Sizes.text(allowed)),
-                        "wait until it has caught up")
-                : Verdict.ok(
-                        name,
-                        "streaming; replication lag is %s, the maximum is %s"
-                                .formatted(Sizes.text(lag), Sizes.text(allowed)));
     }
 
     private Lsn end() {

@@ -4,9 +4,11 @@ import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.HealthCheck;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,19 +47,38 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        List<Verdict> found = HealthCheck.run(ctl.access(ctl.open(cluster, group)));
-        found.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
-        console().print(json ? VerdictText.json(found) : text(found));
+        List<HealthCheck.Report> reports = HealthCheck.run(ctl.access(ctl.open(cluster, group)));
+        List<Verdict> checks =
+                reports.stream().flatMap(report -> report.checks().stream()).toList();
+        checks.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
+        List<Verdict> found =
+                Stream.concat(checks.stream(), reports.stream().map(DoctorCommand::overall))
+                        .toList();
+        console()
+                .print(
+                        json
+                                ? VerdictText.json(found)
+                                : VerdictText.text(found, Colors.of(ctl.host())) + total(checks));
         return Outcome.DONE;
     }
 
-    private String text(List<Verdict> found) {
-        long problems = found.stream().filter(Verdict::isProblem).count();
-        long warnings = found.stream().filter(v -> !v.isOk()).count() - problems;
-        return VerdictText.text(found, Colors.of(ctl.host()))
-                + (problems + warnings == 0
-                        ? "All checks passed\n"
-                        : "Problems: %d, warnings: %d%n".formatted(problems, warnings));
+    private static Verdict overall(HealthCheck.Report report) {
+        Verdict.Level level =
+                switch (report.health().state()) {
+                    case HEALTHY -> Verdict.Level.OK;
+                    case DEGRADED -> Verdict.Level.WARNING;
+                    case UNAVAILABLE -> Verdict.Level.PROBLEM;
+                };
+        String about = report.group() == null ? "health" : "health of group " + report.group();
+        return new Verdict(level, about, Footer.verdict(report.health()), "");
+    }
+
+    private static String total(List<Verdict> checks) {
+        long problems = checks.stream().filter(Verdict::isProblem).count();
+        long warnings = checks.stream().filter(v -> !v.isOk()).count() - problems;
+        return problems + warnings == 0
+                ? "All checks passed\n"
+                : "Problems: %d, warnings: %d%n".formatted(problems, warnings);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClientException;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
 import java.util.List;
@@ -57,22 +59,23 @@ final class ListCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        watch.repeat(ctl, () -> show(ctl, clusters, group, timestamp, this::text));
+        watch.repeat(
+                ctl, () -> show(ctl, clusters, group, timestamp, format.isPretty(), this::text));
         return Outcome.DONE;
     }
 
     private String text(MemberTable table) {
-        boolean pretty = format.isPretty();
-        return format.render(table.table(false, extended, pretty), table.header(), true)
-                + (pretty ? table.footer() : "");
+        return format.render(table.table(false, extended, format.isPretty()), table.header(), true);
     }
 
-    /// Reads and prints each cluster once.
+    /// Reads and prints each cluster once. The table does not wait for the members, which the
+    /// footer asks.
     static void show(
             Ctl ctl,
             List<String> clusters,
             @Nullable Integer group,
             boolean timestamp,
+            boolean footer,
             java.util.function.Function<MemberTable, String> text) {
         String scope = ctl.settings().scope();
         List<String> names = clusters.isEmpty() && scope != null ? List.of(scope) : clusters;
@@ -86,12 +89,24 @@ final class ListCommand extends CtlCommand {
         }
         for (String name : names) {
             try (ClusterDcs cluster = ctl.open(name, group)) {
-                ctl.console()
-                        .print(
-                                text.apply(
-                                        MemberTable.of(
-                                                cluster, cluster.readAll(), ctl.host().zone())));
+                MemberTable table = MemberTable.of(cluster, cluster.readAll(), ctl.host().zone());
+                ctl.console().print(text.apply(table));
+                if (footer) {
+                    ctl.console().print(footer(ctl, cluster, table));
+                }
             }
+        }
+    }
+
+    /// The table needs only the DCS, so invalid `ctl` settings must not fail the command.
+    private static String footer(Ctl ctl, ClusterDcs cluster, MemberTable table) {
+        try {
+            return Footer.withHealth(table, ctl.access(cluster));
+        } catch (ClientException.InvalidConfiguration e) {
+            ctl.console()
+                    .printError(
+                            "Warning: cannot ask the members for their health: " + e.getMessage());
+            return table.footer();
         }
     }
 }

@@ -36,12 +36,12 @@ final class TopologyCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         watch.repeat(
-                ctl, () -> ListCommand.show(ctl, clusters, group, false, TopologyCommand::text));
+                ctl,
+                () -> ListCommand.show(ctl, clusters, group, false, true, TopologyCommand::text));
         return Outcome.DONE;
     }
 
     private static String text(MemberTable table) {
-        return OutputFormat.PRETTY.render(table.table(true, false, true), table.header(), true)
-                + table.footer();
+        return OutputFormat.PRETTY.render(table.table(true, false, true), table.header(), true);
     }
 }

@@ -1,12 +1,16 @@
 package io.tamada.ctl.output;
 
+import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.GroupView;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.HealthReasons;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /// The lines below the member table.
 public final class Footer {
@@ -15,10 +19,37 @@ public final class Footer {
 
     private Footer() {}
 
+    /// The footer from the DCS alone, with the alarms that the members have published there.
     static String of(MemberTable table) {
+        return of(table, view -> alarms(view.members()));
+    }
+
+    /// The footer with the verdict of each group that exists, which asks its members.
+    public static String withHealth(MemberTable table, ClusterAccess access) {
+        return of(table, view -> view.exists() ? health(access.health(view)) : List.of());
+    }
+
+    /// The state and the failover outlook, on one line.
+    public static String verdict(ClusterHealth health) {
+        return health.summary() + ". " + health.failover().sentence();
+    }
+
+    /// A pause has Patroni's line.
+    private static List<String> health(ClusterHealth health) {
+        List<String> lines = new ArrayList<>(List.of("Health: " + verdict(health)));
+        health.reasons().stream()
+                .filter(reason -> !reason.alarm().is(HealthReasons.PAUSED))
+                .forEach(reason ->
+                        lines.add("ALARM, " + reason.about() + ": " + reason.alarm().text()));
+        return lines;
+    }
+
+    /// @param last gives the last lines of a group
+    private static String of(MemberTable table, Function<GroupView, List<String>> last) {
         StringBuilder out = new StringBuilder();
         for (GroupView view : table.groups()) {
             List<String> lines = lines(view);
+            lines.addAll(last.apply(view));
             if (!lines.isEmpty() && table.citus() && table.groups().size() > 1) {
                 out.append("Citus group: ").append(view.group()).append('\n');
             }
@@ -47,7 +78,7 @@ public final class Footer {
                 lines.add(m.name() + ", " + m.state() + ": " + m.progress());
             }
         }
-        lines.addAll(alarms(view.members()));
+
         return lines;
     }
 

@@ -17,7 +17,8 @@ public record WhyText(ClusterJournal journal, ZoneId zone) {
 
     private static final int MEMBER_DECISIONS_MAX = 6;
 
-    /// The leader, followed by one line for each unhealthy member.
+    /// The leader, the last attempt to change it if that was abandoned, and one line for each
+    /// unhealthy member.
     public List<String> answer() {
         JournalSummary summary = JournalSummary.of(journal);
         MemberName leader = journal.view().leaderName();
@@ -26,6 +27,14 @@ public record WhyText(ClusterJournal journal, ZoneId zone) {
         String reason = summary.reason().isEmpty() ? "" : " (" + summary.reason() + ")";
         List<String> lines = new ArrayList<>();
         lines.add((leader == null ? "No leader" : "Leader: " + leader) + since + reason);
+        JournalRecord abandoned = JournalSummary.abandoned(journal.records());
+        if (abandoned != null) {
+            lines.add(
+                    "Abandoned switchover or failover at %s: %s"
+                            .formatted(
+                                    TimeText.seconds(abandoned.at(), zone),
+                                    firstLine(abandoned.decision())));
+        }
         List<String> problems = problems();
         lines.addAll(
                 problems.isEmpty() && leader != null

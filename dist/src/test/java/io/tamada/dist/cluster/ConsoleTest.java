@@ -8,6 +8,7 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,6 +184,46 @@ class ConsoleTest {
                 "the name is asked for",
                 () -> text("#dialog-error").startsWith("The name does not match"));
         browser.type(ESCAPE);
+    }
+
+    /// Neither the survivors' pages nor the lost host's own page stay green.
+    @Test
+    void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
+        Member leader = cluster.awaitPrimary();
+        awaitSummary("good", "3 of 3 members healthy");
+        assertThat(text("#failover")).startsWith("A failover would promote ");
+        assertThat(text("#age")).matches("Updated \\d+ s ago");
+        ProcessHandle agent = leader.agent().orElseThrow();
+        Freezer.freeze(agent);
+        try {
+            Eventually.await(
+                    "the lost member is shown",
+                    PATIENCE,
+                    () -> text(".member.missing").contains(leader.name()));
+            awaitSummary("warn", "2 of 3 members healthy");
+            assertThat(text("#notices"))
+                    .contains(leader.name() + ": is missing", "warning · start it");
+        } finally {
+            Freezer.thaw(agent);
+        }
+        awaitSummary("good", "3 of 3 members healthy");
+
+        ProcessHandle own = host.agent().orElseThrow();
+        Freezer.freeze(own);
+        try {
+            awaitSummary("bad", "This member is not responding");
+            assertThat(text("#failover")).isEmpty();
+        } finally {
+            Freezer.thaw(own);
+        }
+        awaitSummary("good", "3 of 3 members healthy");
+    }
+
+    private void awaitSummary(String color, String part) {
+        Eventually.await(
+                "the header says " + part,
+                PATIENCE,
+                () -> text("#summary." + color).contains(part));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
@@ -46,7 +47,8 @@ class ConsulAndEtcd2Test {
             awaitProgress(cluster, writes);
 
             candidate.killHost();
-            cluster.awaitPrimaryAmong(cluster.membersExcept(candidate));
+            Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(candidate));
+            Verdicts.await(next, State.DEGRADED, "member_missing");
             candidate.start();
             awaitProgress(cluster, writes);
 
@@ -87,7 +89,7 @@ class ConsulAndEtcd2Test {
     }
 
     private static void awaitProgress(Cluster cluster, AcknowledgedWrites writes) {
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         cluster.awaitSynchronousStandby();
         writes.awaitMore(6);
     }

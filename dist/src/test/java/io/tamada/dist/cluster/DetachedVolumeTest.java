@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -150,11 +151,12 @@ class DetachedVolumeTest {
 
     private void assertWaitsForItsVolume(Member member, Loss loss) {
         awaitAlarm(member, ALARM);
+        Verdicts.await(member, State.DEGRADED, "member_down", "no_failover_candidate");
         assertThat(member.serverProcesses()).isEmpty();
         in(member, "test ! -e mnt/data");
 
         in(member, loss.repair);
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
     }
 
     private static void awaitAlarm(Member member, String text) {

@@ -154,7 +154,7 @@ class DisasterTest {
     }
 
     private static void isWholeAsBefore(Cluster cluster) throws Exception {
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         awaitConfiguration(cluster);
         assertThat(count(cluster.awaitPrimary())).isEqualTo("1");
     }

@@ -3,6 +3,7 @@ package io.tamada.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -157,7 +158,7 @@ class EarlyLeaseEndTest {
                 () ->
                         standby.log().lastIndexOf("following a leader")
                                 > standby.log().lastIndexOf(Rule.WAIT_FOR_LEASE_END.label()));
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         assertThat(cluster.awaitPrimary()).isEqualTo(primary);
         assertThat(primary.startTime()).isEqualTo(started);
 
@@ -170,6 +171,7 @@ class EarlyLeaseEndTest {
             onNew.awaitMore(10);
             assertThat(onOld.commits().getLast().sentNanos())
                     .isLessThan(onNew.commits().getFirst().acknowledgedNanos());
+            Verdicts.await(standby, State.DEGRADED, "no_failover_candidate");
         } finally {
             primary.killHost();
         }

@@ -54,6 +54,11 @@ class FailoversTest {
                     cluster.awaitSynchronousStandby();
                 }
                 Member primary = cluster.awaitPrimary();
+                assertThat(
+                                Verdicts.awaitRecovery(cluster)
+                                        .at("failover", "may_lose_commits")
+                                        .value())
+                        .isEqualTo(mode.equals("off"));
                 writes.awaitMore(1);
                 killAheadOfItsStandbys(primary, writes);
                 writes.awaitMore(6);
@@ -63,6 +68,7 @@ class FailoversTest {
                 // The killed primary recovers by itself when the others answer it too late.
                 failovers += cluster.awaitPrimary().equals(primary) ? 0 : 1;
             }
+            Verdicts.awaitRecovery(cluster);
         }
         return writes.lost();
     }

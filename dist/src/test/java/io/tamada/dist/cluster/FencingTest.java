@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -33,6 +34,11 @@ class FencingTest {
             successorLeads = freezeUntilAnotherLeads(cluster, old, writes);
             Eventually.await("the old server is stopped", () -> old.serverProcesses().isEmpty());
         }
+        Verdicts.await(
+                cluster.membersExcept(old).getFirst(),
+                State.DEGRADED,
+                "member_missing",
+                "no_failover_candidate");
         assertThat(writes.commits()).noneMatch(commit -> commit.sentNanos() - successorLeads > 0);
     }
 

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
@@ -152,7 +153,7 @@ class InterruptedPromotionTest {
 
             assertThat(cluster.awaitPrimary()).isEqualTo(voter);
             second.start();
-            cluster.awaitHealthy();
+            Verdicts.awaitRecovery(cluster);
             writes.awaitMore(10);
             assertThat(writes.lost()).isEmpty();
         }
@@ -181,7 +182,8 @@ class InterruptedPromotionTest {
         try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {
             writes.awaitMore(10);
             lost.killHost();
-            cluster.awaitPrimaryAmong(cluster.membersExcept(lost));
+            Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(lost));
+            Verdicts.await(next, State.DEGRADED, "member_missing");
             writes.awaitMore(10);
             assertThat(writes.lost()).isEmpty();
         }

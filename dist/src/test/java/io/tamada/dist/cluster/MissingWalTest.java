@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
@@ -60,9 +61,10 @@ class MissingWalTest {
                                 .at("tamada", "alarm")
                                 .text()
                                 .contains("has been removed from " + primary.name()));
+        Verdicts.await(primary, State.DEGRADED, "wal_missing");
         cluster.configure(
                 Map.of("postgresql", Map.of("remove_data_directory_on_missing_wal", true)));
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         assertThat(away.log()).contains("reinitializing because WAL is missing");
     }
 

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
@@ -116,11 +117,13 @@ class OutagesTest {
 
         awaitExplanation(cluster, "cannot log in", "reload the agent");
         staysPrimary(primary);
+        Verdicts.await(primary, State.DEGRADED, "login_refused");
 
         primary.edit("{postgresql: {authentication: {superuser: {password: changed}}}}");
         primary.rest().post("/reload", Map.of());
         awaitNoAlarm(primary);
         assertThat(primary.rest().status("/health")).isEqualTo(200);
+        Verdicts.awaitRecovery(cluster);
     }
 
     @Test
@@ -161,6 +164,7 @@ class OutagesTest {
                     }
                 });
         awaitExplanation(cluster, "all connection slots", "increase max_connections");
+        Verdicts.await(primary, State.DEGRADED, "no_free_connection", "no_failover_candidate");
     }
 
     @Test
@@ -173,7 +177,7 @@ class OutagesTest {
 
         awaitExplanation(cluster, "accepts no new connections", "tamadactl failover");
         cluster.awaitPrimaryAmong(cluster.membersExcept(primary));
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
     }
 
     @Test
@@ -342,12 +346,14 @@ class OutagesTest {
         awaitExplanation(
                 cluster, "receives no WAL from " + primary.name(), "is not permitted to log in");
 
+        Verdicts.await(primary, State.DEGRADED, "standby_without_wal", "no_failover_candidate");
         assertThat(cluster.ctl("list")).contains("receives no WAL");
         assertThat(standby.rest().get("/metrics").body())
                 .containsPattern("tamada_standby_without_wal\\{[^}]*} 1");
         assertThat(standby.rest().status("/replica")).isEqualTo(200);
         primary.query("ALTER ROLE " + Account.REPLICATION.user() + " LOGIN");
         awaitNoAlarm(standby);
+        Verdicts.awaitRecovery(cluster);
     }
 
     @Test

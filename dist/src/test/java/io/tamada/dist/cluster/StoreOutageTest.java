@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
@@ -48,6 +49,7 @@ class StoreOutageTest {
             staysPrimary(primary);
             store.freeze(true);
             staysPrimary(primary);
+            Verdicts.await(primary, State.DEGRADED, "dcs_unreachable", "failsafe_active");
             while (others.size() > enough) {
                 others.removeFirst().killHost();
                 staysPrimary(primary);
@@ -57,6 +59,7 @@ class StoreOutageTest {
                     "the primary gives up without enough of the others",
                     PATIENCE,
                     () -> primary.rest().status("/primary") == 503);
+            Verdicts.await(primary, State.UNAVAILABLE, "dcs_unreachable", "member_unreachable");
 
             store.freeze(false);
             for (Member member : cluster.members()) {
@@ -66,7 +69,7 @@ class StoreOutageTest {
                 }
             }
             writes.awaitMore(6);
-            cluster.awaitHealthy();
+            Verdicts.awaitRecovery(cluster);
         }
         cluster.awaitPrimary();
         assertThat(writes.lost()).isEmpty();
@@ -84,6 +87,7 @@ class StoreOutageTest {
                 "it asks for votes in vain",
                 PATIENCE,
                 () -> left.log().contains("not promoting without the votes of"));
+        Verdicts.await(left, State.UNAVAILABLE, "no_leader", "no_failover_candidate");
 
         Procedure way =
                 new Procedure("failsafe.md", "Recover from the loss of a majority")
@@ -92,6 +96,7 @@ class StoreOutageTest {
         way.run("tamadactl failover --candidate MEMBER --force", left);
         way.ends();
         Eventually.await("it leads", PATIENCE, () -> left.isPrimary());
+        Verdicts.await(left, State.DEGRADED, "member_missing");
     }
 
     /// Three members, of which each knows who has to consent.

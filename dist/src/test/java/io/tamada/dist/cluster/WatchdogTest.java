@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Timings;
@@ -52,6 +53,7 @@ class WatchdogTest {
         Freezer.freeze(wrappedAgent(watched));
         cluster.awaitPrimaryAmong(cluster.membersExcept(watched));
         assertThat(told(watched)).as("before that").endsWith("reset");
+        Verdicts.await(first, State.DEGRADED, "member_missing");
     }
 
     /// The time of the device is shorter than that of the lease, which runs on when the store is
@@ -68,8 +70,9 @@ class WatchdogTest {
         others.forEach(m -> Freezer.freeze(m.agent().orElseThrow()));
         Eventually.await("an end", PATIENCE, () -> !told(watched).getLast().matches("[0-9]+ s"));
         assertThat(told(watched)).last().isEqualTo("stopped");
+        Verdicts.await(watched, State.UNAVAILABLE, "dcs_unreachable");
         others.forEach(m -> Freezer.thaw(m.agent().orElseThrow()));
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
     }
 
     /// A standby whose machine has a watchdog.

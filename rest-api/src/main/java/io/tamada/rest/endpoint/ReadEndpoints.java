@@ -1,5 +1,8 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.Json;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.JournalEntry;
@@ -58,13 +61,27 @@ public final class ReadEndpoints {
 
     private final HaNode node;
     private final HostProgram program;
+    private final AbsentMembers absent;
+    private final HealthSurvey survey;
     private final Semaphore waiters = new Semaphore(WAITING_MAX);
     private volatile @Nullable Rendered rendered;
     private volatile @Nullable Metrics metrics;
 
-    ReadEndpoints(HaNode node, HostProgram program) {
+    ReadEndpoints(HaNode node, HostProgram program, AbsentMembers absent) {
         this.node = node;
         this.program = program;
+        this.absent = absent;
+        // Parsed like the others, so that the same code reads all reports.
+        this.survey =
+                new HealthSurvey(
+                        node,
+                        status ->
+                                MemberReport.parse(
+                                        Json.compact(document(status, node.time().nanos()))));
+    }
+
+    private Map<String, @Nullable Object> document(HaStatus status, long now) {
+        return StatusJson.of(status, program, now, node.isFenced(), absent.in(status));
     }
 
     /// The cached status document of one snapshot. Load balancers request it many times per
@@ -85,9 +102,7 @@ public final class ReadEndpoints {
         if (known != null && known.status() == status && known.fresh() == fresh) {
             return known;
         }
-        Response yes =
-                Response.json(
-                        HealthCodes.YES, StatusJson.of(status, program, now, node.isFenced()));
+        Response yes = Response.json(HealthCodes.YES, document(status, now));
         Lsn position = StatusFacts.position(status);
         if (!position.isZero()) {
             yes = yes.with(POSITION_HEADER, position.toString());
@@ -151,7 +166,8 @@ public final class ReadEndpoints {
     /// Caches the page briefly. Rendering it for every request at a high rate would cause garbage
     /// collection pauses that delay other requests.
     @SuppressWarnings("ReferenceEquality") // as in #rendered
-    Response metrics(Request request) {
+    Response metrics(Request request) throws InterruptedException {
+        ClusterHealth health = survey.health();
         HaStatus status = node.status();
         long now = node.time().nanos();
         Metrics known = metrics;
@@ -161,7 +177,7 @@ public final class ReadEndpoints {
         List<JournalEntry> newest = node.journal(1);
         long entries = newest.isEmpty() ? 0 : newest.getLast().sequence();
         Response page =
-                Response.text(200, MetricsText.of(status, entries, now))
+                Response.text(200, MetricsText.of(status, health, entries, now))
                         .as("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;
@@ -187,6 +203,10 @@ public final class ReadEndpoints {
         return view == null
                 ? NO_VIEW
                 : Response.json(200, ClusterJson.of(status.scope(), view, status.settings()));
+    }
+
+    Response verdict(Request request) throws InterruptedException {
+        return Response.json(200, survey.health().document());
     }
 
     Response history(Request request) {

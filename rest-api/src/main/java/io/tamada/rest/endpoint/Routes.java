@@ -41,13 +41,15 @@ public final class Routes implements AutoCloseable {
     private final ReadEndpoints reads;
     private final Endpoint journal;
     private final Trend trend;
+    private final AbsentMembers absent;
     private final Operations operations;
     private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
     private final List<Described> described = new ArrayList<>();
 
     public Routes(HaNode node, RestSettings settings, HostProgram program) {
         int bytesMax = settings.limits().bodyBytesMax();
-        reads = new ReadEndpoints(node, program);
+        absent = new AbsentMembers(node);
+        reads = new ReadEndpoints(node, program, absent);
         journal = new Turns(1, reads::journal);
         trend = new Trend(node);
         operations = new Operations(node.time(), bytesMax);
@@ -118,6 +120,14 @@ public final class Routes implements AutoCloseable {
                                 "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")
                         .answers(503, "The DCS has been unreachable since the member started."),
                 reads.current(reads.withAge(reads::cluster)));
+        read(
+                "/verdict",
+                Operation.of(
+                                "Asks all members and returns the cluster's health: healthy, degraded or unavailable.")
+                        .answers(
+                                200,
+                                "The `state`, its `reasons`, the `missing` members, and what a `failover` would do."),
+                reads.current(reads.withAge(reads::verdict)));
         read(
                 "/history",
                 Operation.of(
@@ -493,6 +503,7 @@ public final class Routes implements AutoCloseable {
     @Override
     public void close() {
         trend.close();
+        absent.close();
         operations.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.rest.format;
 
+import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
 import io.tamada.ha.model.Alarm;
@@ -46,10 +47,11 @@ public final class MetricsText {
     }
 
     /// @param journalEntries the sequence number of the newest journal entry
-    public static String of(HaStatus status, long journalEntries, long now) {
+    public static String of(HaStatus status, ClusterHealth health, long journalEntries, long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
         page.compatible();
         page.own();
+        page.verdict(health);
         return page.out.toString();
     }
 
@@ -249,6 +251,17 @@ public final class MetricsText {
                                 + "\"")
                 .distinct()
                 .forEach(labels -> sample(name, labels, "1"));
+    }
+
+    private void verdict(ClusterHealth health) {
+        gauge(
+                "tamada_cluster_health",
+                "Health of the cluster as this member sees it: 0 healthy, 1 degraded, 2 unavailable.",
+                health.state().ordinal());
+        gauge(
+                "tamada_failover_possible",
+                "1 if an automatic failover would succeed now.",
+                health.failover().isPossible());
     }
 
     private void turns(TurnTimes times) {

@@ -1,6 +1,7 @@
 package io.tamada.rest.format;
 
 import io.tamada.dcs.Timestamps;
+import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.LocalPostgres;
@@ -23,12 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// effects.
 public final class StatusJson {
 
-    /// Present while a standby is still replaying the WAL that it had at startup.
-    static final String REPLAYING = "replaying";
-
-    /// The reasons for `watchdog_failed`.
-    static final String OBSTACLES = "promotion_obstacles";
-
     /// The log queue size is reported only above this value.
     private static final int QUEUE_USUAL = 2;
 
@@ -36,11 +31,13 @@ public final class StatusJson {
 
     /// Returns the document as a tree, with keys in their published order.
     static Map<String, @Nullable Object> of(HaStatus status, HostProgram program, long now) {
-        return of(status, program, now, true);
+        return of(status, program, now, true, List.of());
     }
 
+    /// @param absent the members that have left and still have slots
+
     public static Map<String, @Nullable Object> of(
-            HaStatus status, HostProgram program, long now, boolean fenced) {
+            HaStatus status, HostProgram program, long now, boolean fenced, List<String> absent) {
         Map<String, @Nullable Object> doc = new LinkedHashMap<>();
         doc.put("state", StatusFacts.state(status));
         switch (status.postgres()) {
@@ -86,6 +83,9 @@ public final class StatusJson {
                         && status.isLeaderAt(now)
                         && status.postgres() instanceof LocalPostgres.Primary
                         && !status.settings().paused());
+        if (!absent.isEmpty()) {
+            own.put(MemberReport.ABSENT, absent);
+        }
         doc.put("tamada", own);
         return doc;
     }
@@ -180,14 +180,14 @@ public final class StatusJson {
         }
         if (status.postgres() instanceof LocalPostgres.Standby standby
                 && standby.isReplayingOwn()) {
-            result.put(REPLAYING, true);
+            result.put(MemberReport.REPLAYING, true);
         }
         if (status.lineage().isKnown()) {
             result.put(MemberStatus.LINEAGE, status.lineage().toString());
         }
         if (!status.obstacles().isEmpty()) {
             result.put(
-                    OBSTACLES,
+                    MemberReport.OBSTACLES,
                     status.obstacles().stream().sorted().map(PromotionObstacle::code).toList());
         }
         if (status.task() != null) {

@@ -15,11 +15,18 @@ export function signOut() {
   credentials = user = null;
 }
 
-async function send(path, method, body) {
+// Milliseconds. A read may wait for other members; a change may wait for the DCS.
+const READ_TIMEOUT = 5000, CHANGE_TIMEOUT = 60_000;
+
+// The server sends a comment every 10 s.
+const STREAM_TIMEOUT = 25_000;
+
+// The signal also ends a response whose body stalls.
+async function send(path, method, body, signal) {
   const headers = credentials ? { Authorization: credentials } : {};
   if (body !== null) headers["Content-Type"] = "application/json";
   // Omit the browser's credentials, or it would show its own sign-in prompt.
-  return fetch(".." + path, { method, headers, credentials: "omit", body: body === null ? undefined : JSON.stringify(body) });
+  return fetch(".." + path, { method, headers, signal, credentials: "omit", body: body === null ? undefined : JSON.stringify(body) });
 }
 
 // Prompts for credentials, once for all waiting requests. Returns false if the user cancels.
@@ -36,12 +43,19 @@ export async function identified() {
 
 export async function ask(path, method = "GET", body = null) {
   const used = credentials;
-  const response = await send(path, method, body);
+  const timeout = method === "GET" ? READ_TIMEOUT : CHANGE_TIMEOUT;
+  let response, text;
+  try {
+    response = await send(path, method, body, AbortSignal.timeout(timeout));
+    text = await response.text();
+  } catch (problem) {
+    const what = problem.name === "TimeoutError" ? `did not respond within ${timeout / 1000} s` : "is unreachable";
+    throw new Error(`This member ${what}.${method === "GET" ? "" : " It may still have executed the request."}`);
+  }
   if (response.status === 401) {
     if (credentials === used) signOut();
     if (credentials || (!(declined && method === "GET") && await identified())) return ask(path, method, body);
   }
-  const text = await response.text();
   if (!response.ok) throw new Refused(text || `${response.status} ${response.statusText}`);
   return (response.headers.get("Content-Type") || "").startsWith("application/json") ? JSON.parse(text) : text;
 }
@@ -59,7 +73,9 @@ export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, 
 export async function command(path, method, body) {
   const begun = await ask(path + "?async=true", method, body);
   for (;;) {
-    const operation = await ask(`/operations/${begun.operation}`);
+    const operation = await ask(`/operations/${begun.operation}`).catch(problem => {
+      throw new Error(`The command was accepted, but its result is unknown. ${problem.message}`);
+    });
     if (operation.status === null) { await pause(200); continue; }
     if (operation.status >= 400) throw new Refused(operation.answer || String(operation.status));
     return operation.answer;
@@ -69,12 +85,17 @@ export async function command(path, method, body) {
 // Calls the listener for each event, and when the stream opens or closes. Reconnects forever.
 export async function follow(listener) {
   for (;;) {
+    const stream = new AbortController();
+    let timer;
+    const expect = within => { clearTimeout(timer); timer = setTimeout(() => stream.abort(), within); };
     try {
-      const response = await send("/events", "GET", null);
+      expect(READ_TIMEOUT);
+      const response = await send("/events", "GET", null, stream.signal);
       if (!response.ok) throw new Refused(response.statusText);
       listener();
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       for (let rest = "";;) {
+        expect(STREAM_TIMEOUT);
         const { value, done } = await reader.read();
         if (done) break;
         const lines = (rest + value).split("\n");
@@ -82,6 +103,7 @@ export async function follow(listener) {
         for (const line of lines) if (line.startsWith("event: ")) listener();
       }
     } catch { /* the listener is called below */ }
+    clearTimeout(timer);
     listener();
     await pause(1000);
   }

@@ -21,8 +21,10 @@ export function commands(state, done) {
     const others = (state.cluster?.members ?? []).filter(m => !isLeader(m));
     const behind = m => typeof m.lag === "number" ? `${bytes(m.lag)} behind` : "lag unknown";
     const options = others.map(m => {
-      const option = new Option(`${m.name} – ${m.state}, ${behind(m)}${m.tags?.nofailover ? ", not eligible (nofailover)" : ""}`, m.name);
-      option.disabled = Boolean(m.tags?.nofailover);
+      const objections = state.verdict.failover.objections[m.name] ?? [];
+      const option = new Option(`${m.name} – ${m.state}, ${behind(m)}${objections.length ? `; ${objections[0].message}` : ""}`, m.name);
+      // An operator may overrule the other objections, or schedule the switchover for later.
+      option.disabled = objections.some(objection => objection.code === "nofailover");
       option.selected = m.name === chosen;
       return option;
     });

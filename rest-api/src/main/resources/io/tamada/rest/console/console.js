@@ -4,16 +4,23 @@ import { ask, askMember, follow, identified, isAnonymous, orNull, pause, signedI
 import { draw, lagSeries, walSeries } from "./charts.js";
 import { commands } from "./commands.js";
 import { showHistory, showJournal } from "./history.js";
+import { seconds } from "./format.js";
 import { $, say, show } from "./page.js";
-import { isHealthy, notices, showLease, showMembers } from "./topology.js";
+import { notices, showLease, showMembers } from "./topology.js";
 
 const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
+
+// After this time without a complete refresh, the page no longer claims to know the cluster's state.
+const STALE_AFTER = 2 * EVERY + 2000;
+
+const COLORS = { healthy: "good", degraded: "warn", unavailable: "bad" };
 
 // Requests to unreachable members take seconds to fail. The page renders without waiting for them.
 const OTHERS_WITHIN = 300;
 
 // live: this member's /live document. lives: that of each member. leaderAt: when the leader was last queried.
-const state = { live: null, cluster: null, lives: {}, leaderAt: 0 };
+// verdict: this member's /verdict document. shownAt: when the displayed data was requested.
+const state = { live: null, cluster: null, verdict: null, lives: {}, leaderAt: 0, shownAt: null };
 
 const actions = commands(state, answer => { showMessage(answer); soon(); });
 
@@ -25,12 +32,15 @@ function showMessage(text) {
 // ---- refreshing
 
 async function refresh() {
-  const [live, cluster, history] = await Promise.all([orNull(ask("/live")), orNull(ask("/cluster")), orNull(ask("/history"))]);
+  const askedAt = Date.now();
+  const [live, cluster, history, verdict] = await Promise.all(["/live", "/cluster", "/history", "/verdict"].map(path => orNull(ask(path))));
   showReader();
-  if (live === null) return lost();
+  if (live === null || verdict === null) return lost();
   const names = (cluster?.members ?? []).map(m => m.name).filter(name => name !== live.name);
   state.live = live;
   state.cluster = cluster;
+  state.verdict = verdict;
+  state.shownAt = askedAt;
   state.lives = Object.fromEntries(names.map(name => [name, state.lives[name]]));
   know(live.name, live);
   await Promise.race([Promise.all(names.map(refreshMember)), pause(OTHERS_WITHIN)]);
@@ -54,20 +64,38 @@ async function refreshMember(name) {
 }
 
 function lost() {
-  health("bad", isAnonymous() ? "Sign in to see the cluster" : "This member is not responding; retrying…");
+  health("bad", isAnonymous() ? "Sign in to see the cluster" : "This member is not responding, so the state of the cluster is unknown; retrying…");
+  document.body.classList.add("stale");
+  say("failover", "");
+}
+
+// Uses the wall clock, which also runs while the computer sleeps.
+function showAge() {
+  if (state.shownAt === null) return;
+  const age = Date.now() - state.shownAt, store = state.live.store;
+  const ofStore = store.reachable || store.age_ms === null ? "" : `; the DCS was last read ${seconds(age + store.age_ms, 0)} ago`;
+  say("age", `Updated ${seconds(age, 0)} ago${ofStore}`);
+  if (age > STALE_AFTER && !document.body.classList.contains("stale")) {
+    health("bad", "What is shown is outdated; updating…");
+    document.body.classList.add("stale");
+    say("failover", "");
+  }
 }
 
 function showAll() {
-  const { live, cluster } = state, members = cluster?.members ?? [];
+  const { live, cluster, verdict } = state, members = cluster?.members ?? [];
   say("scope", live.scope);
   document.title = `${live.scope} – Tamada`;
-  const healthy = members.filter(isHealthy).length;
-  const found = notices(cluster, state.lives, live.name, actions);
-  health(!live.leader || !live.store.reachable ? "bad" : healthy < members.length || live.paused ? "warn" : "good",
-    [live.leader ? `${live.leader} is the leader` : "no leader", `${healthy} of ${members.length} members healthy`,
+  document.body.classList.remove("stale");
+  const title = verdict.state[0].toUpperCase() + verdict.state.slice(1);
+  health(COLORS[verdict.state],
+    [title, verdict.leader ? `${verdict.leader} is the leader` : "no leader is serving",
+      `${verdict.healthy_members.length} of ${verdict.members.length + verdict.missing.length} members healthy`,
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
-  show("notices", found);
-  showMembers(cluster, state.lives, live.name, actions);
+  say("failover", `${verdict.failover.message}.`);
+  showAge();
+  show("notices", notices(cluster, live, verdict, actions));
+  showMembers(cluster, state.lives, live.name, verdict, actions);
   showLease(state.lives[live.leader], state.leaderAt);
   say("pause", live.paused ? "Resume…" : "Pause…");
   showWhose(members.map(m => m.name));
@@ -136,9 +164,10 @@ $("reader").addEventListener("click", async () => {
   soon();
 });
 addEventListener("resize", refreshCharts);
-document.addEventListener("visibilitychange", () => { if (!document.hidden) { soon(); refreshCharts(); } });
+document.addEventListener("visibilitychange", () => { if (!document.hidden) { showAge(); soon(); refreshCharts(); } });
 setInterval(() => showLease(state.lives[state.live?.leader], state.leaderAt), 100);
 setInterval(refreshLease, LEASE_EVERY);
+setInterval(showAge, 500);
 setInterval(() => { if (!document.hidden) soon(); }, EVERY);
 setInterval(refreshCharts, CHARTS_EVERY);
 soon();

@@ -7,8 +7,8 @@ export function bytes(value) {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1).replace(/\.0$/, "")} ${units[unit]}`;
 }
 
-export function seconds(milliseconds) {
-  return `${(milliseconds / 1000).toFixed(1)} s`;
+export function seconds(milliseconds, digits = 1) {
+  return `${(milliseconds / 1000).toFixed(digits)} s`;
 }
 
 export function lsn(value) {

@@ -4,7 +4,8 @@ import { bytes, seconds, when } from "./format.js";
 import { $, make, say, show } from "./page.js";
 
 export const isLeader = member => member.role === "leader" || member.role === "standby_leader";
-export const isHealthy = member => isLeader(member) ? member.state === "running" : member.state === "streaming";
+
+const COLORS = { critical: "bad", warning: "warn" };
 
 const ROLES = { leader: "Leader", standby_leader: "Standby leader", sync_standby: "Sync standby",
   quorum_standby: "Quorum standby", replica: "Replica" };
@@ -30,26 +31,36 @@ function ordered(members) {
 }
 
 // lives: the members' /live documents by name. actions: the handlers for a member's buttons.
-export function showMembers(cluster, lives, self, actions) {
+export function showMembers(cluster, lives, self, verdict, actions) {
   const all = ordered(cluster ? cluster.members : []);
-  const card = ([member, depth]) => cardOf(member, depth, lives[member.name], member.name === self, actions);
+  const card = ([member, depth]) => cardOf(member, depth, lives[member.name], member.name === self, verdict, actions);
   show("leader", all.filter(([m]) => isLeader(m)).map(card));
-  show("replicas", all.filter(([m]) => !isLeader(m)).map(card));
+  show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, actions))]);
   $("leader").hidden = !all.some(([m]) => isLeader(m));
 }
 
-function cardOf(member, depth, live, isSelf, actions) {
+function missingCard(name, actions) {
+  return make("li", { class: "member warn missing", "data-depth": 1 },
+    make("div", { class: "card" },
+      make("div", { class: "name" }, make("h3", {}, name)),
+      make("p", { class: "state" }, "missing")));
+}
+
+function cardOf(member, depth, live, isSelf, verdict, actions) {
   const leads = isLeader(member);
   const button = (text, action) => make("button", { type: "button", "data-key": `${text} ${member.name}`,
     "aria-label": `${text.replace("…", "")} ${member.name}`, onclick: () => action(member) }, text);
-  const health = isHealthy(member) ? "good" : /fail|crash|stopped/.test(member.state) ? "bad" : "warn";
+  // The critical reasons come first.
+  const reasons = verdict.reasons.filter(reason => reason.member === member.name);
+  const health = reasons.length ? COLORS[reasons[0].severity] : "good";
+  const reachable = !reasons.some(reason => reason.code === "member_unreachable");
   const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-depth": Math.min(depth, 4) },
     make("div", { class: "card" },
       make("div", { class: "name" },
         make("h3", {}, member.name),
         make("span", { class: "role" }, ROLES[member.role] || member.role),
         isSelf && make("span", { class: "quiet", title: "This member serves the console" }, "this member")),
-      make("p", { class: "state" }, doing(member, live)),
+      make("p", { class: "state" }, reachable ? doing(member, live) : `unreachable · last published as ${member.state}`),
       leads ? leaseOf() : lagOf(member),
       facts(member, live),
       make("div", { class: "member-actions" },
@@ -119,18 +130,16 @@ function changesOf(member) {
 }
 
 // Returns the notices, most urgent first. Each may have a button.
-export function notices(cluster, lives, self, actions) {
-  const live = lives[self], result = [];
-  const add = (kind, text, button = null, action = null) => result.push(make("li", { class: kind, "data-key": text },
-    make("span", {}, text), button && make("button", { type: "button", onclick: action }, button)));
-  if (!live.store.reachable) add("bad", `The DCS is unreachable; the data shown is ${seconds(live.store.age_ms ?? 0)} old.`);
-  if (!live.leader) add("bad", "The cluster has no leader; writes are unavailable.", live.paused ? "Choose a leader…" : null, () => actions.switchover());
-  for (const [name, said] of Object.entries(lives)) {
-    if (said?.alarm) add("bad", `${name}: ${said.alarm}`);
-    if (said?.watchdog_failed) add("bad", `${name} cannot become the leader: it has no usable watchdog or storage, or its data has diverged.`);
-    if (said?.failsafe_active) add("warn", `${name} is running in failsafe mode because the DCS is unreachable.`);
+export function notices(cluster, live, verdict, actions) {
+  const result = [];
+  const add = (kind, text, button = null, action = null, detail = null) => result.push(make("li", { class: kind, "data-key": text },
+    make("span", {}, text, detail && make("small", {}, detail)), button && make("button", { type: "button", onclick: action }, button)));
+  const buttons = { cluster_paused: ["Resume…", actions.pause], no_leader: live.paused && ["Choose a leader…", () => actions.switchover()] };
+  for (const { member, code, severity, since, message, remedy } of verdict.reasons) {
+    const [button, action] = (member === null && buttons[code]) || [];
+    add(COLORS[severity], `${member ?? "Cluster"}: ${message}`, button, action,
+      [severity, since && `since ${when(since)}`, remedy].filter(part => part).join(" · "));
   }
-  if (live.paused) add("warn", "Paused: no automatic failover.", "Resume…", actions.pause);
   const planned = cluster?.scheduled_switchover;
   if (planned) add("info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}`, "Cancel it…", actions.cancelSwitchover);
   for (const member of cluster?.members ?? []) {

@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.HealthFacts;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -315,11 +318,10 @@ class DocumentsTest {
                         .build();
         String gap = "tamada_member_wal_gap_bytes{scope=\"batman\",name=\"pg0\",member=\"";
 
-        assertThat(MetricsText.of(primary().view(view).build(), 42, NOW))
+        assertThat(metrics(primary().view(view).build()))
                 .contains(gap + "pg0\"} 0\n", gap + "pg1\"} 96\n")
                 .doesNotContain("member=\"pg2\"");
-        assertThat(MetricsText.of(primary().view(view).staleView().build(), 42, NOW))
-                .doesNotContain("member=");
+        assertThat(metrics(primary().view(view).staleView().build())).doesNotContain("member=");
     }
 
     /// What Patroni's members publish, each with its type: dashboards ask for these names.
@@ -335,7 +337,7 @@ class DocumentsTest {
 
     @Test
     void metricsHaveTheNamesThatDashboardsKnow() {
-        String page = MetricsText.of(primary().build(), 42, NOW);
+        String page = metrics(primary().build());
         for (String line : KNOWN_METRICS.lines().toList()) {
             String type = line.substring(0, line.indexOf(':'));
             for (String name : line.substring(type.length() + 2).split(" ", -1)) {
@@ -349,7 +351,7 @@ class DocumentsTest {
     @Test
     void metricsTellWhatTurnsSpendTheirTimeOn() {
         String phase = "tamada_turn_seconds_total{scope=\"batman\",name=\"pg0\",phase=\"%s\"} %s\n";
-        assertThat(MetricsText.of(primary().build(), 42, NOW))
+        assertThat(metrics(primary().build()))
                 .contains("tamada_turns_total{scope=\"batman\",name=\"pg0\"} 7\n")
                 .contains(
                         phase.formatted("look", "1.500"),
@@ -360,7 +362,7 @@ class DocumentsTest {
 
     @Test
     void metricsHaveAHeadAndASampleEach() {
-        String page = MetricsText.of(primary().tags(Map.of("nofailover", true)).build(), 42, NOW);
+        String page = metrics(primary().tags(Map.of("nofailover", true)).build());
         assertThat(page)
                 .contains("\npatroni_primary{scope=\"batman\",name=\"pg0\"} 1\n")
                 .contains("patroni_version{scope=\"batman\",name=\"pg0\"} 040104\n")
@@ -378,5 +380,11 @@ class DocumentsTest {
             String name = line.substring(0, line.indexOf('{'));
             assertThat(page).contains("# HELP " + name + " ").contains("# TYPE " + name + " ");
         }
+    }
+
+    private static String metrics(HaStatus status) {
+        HealthFacts facts =
+                new HealthFacts("batman", ClusterView.EMPTY, status.settings(), true, Map.of());
+        return MetricsText.of(status, ClusterHealth.of(facts), 42, NOW);
     }
 }

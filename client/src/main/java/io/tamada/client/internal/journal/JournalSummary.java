@@ -41,6 +41,9 @@ public record JournalSummary(
             Set.of(Rule.PROMOTE, Rule.BOOTSTRAP_LEAD, Rule.WIN_RACE);
     private static final Set<Rule> RETAKING = Set.of(Rule.RETAKE_LEASE, Rule.LEASE_REGAINED);
 
+    /// The rules that end a switchover or failover without a new leader.
+    private static final Set<Rule> ABANDONING = Set.of(Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING);
+
     /// The rules by which a leader steps down, each with a phrase that takes the member name.
     private static final Map<String, String> STEP_DOWN = new HashMap<>();
 
@@ -79,6 +82,25 @@ public record JournalSummary(
                         promotionTime(journal.view().view().history(), leader),
                         summary.reason(),
                         summary.decisions());
+    }
+
+    /// Returns the decision that ended the latest switchover or failover without a new leader; null
+    /// if there was none since the current leader took over.
+    ///
+    /// @param records of all members, oldest first
+    public static @Nullable JournalRecord abandoned(List<JournalRecord> records) {
+        int ended = last(records, r -> r.isAnyOf(ABANDONING));
+        if (ended < 0) {
+            return null;
+        }
+        // A leader that had stepped down for the request may be elected again.
+        String member = records.get(ended).member();
+        int leader = last(records.subList(0, ended), r -> r.isAnyOf(LEADING));
+        String before = leader < 0 ? member : records.get(leader).member();
+        boolean superseded =
+                records.subList(ended, records.size()).stream()
+                        .anyMatch(r -> r.isAnyOf(LEADING) && !r.member().equals(before));
+        return superseded ? null : records.get(ended);
     }
 
     /// Patroni members have no journal, and a journal may not reach back to the promotion.
@@ -160,7 +182,10 @@ public record JournalSummary(
         String reason;
         if (cause != null) {
             decisions.addFirst(cause);
-            reason = phrase(cause);
+            reason =
+                    cause.is(Rule.HAND_OVER) && cause.member().equals(start.member())
+                            ? "resumed as the leader after an abandoned switchover"
+                            : phrase(cause);
         } else if (term.subList(acquired, term.size()).stream()
                 .anyMatch(r -> r.is(Rule.CLEAR_WON_REQUEST))) {
             reason = "requested switchover or failover";

@@ -85,6 +85,26 @@ class JournalSummaryTest {
     }
 
     @Test
+    void anAbandonedSwitchoverIsShownUntilAnotherMemberLeads() {
+        assertThat(JournalSummary.abandoned(records)).isNull();
+        add(20, "pg0", Rule.HAND_OVER, Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING, Rule.LEADS);
+        assertThat(JournalSummary.abandoned(records))
+                .isNotNull()
+                .extracting(JournalRecord::rule)
+                .isEqualTo("go_on_leading");
+        electPg1();
+        assertThat(JournalSummary.abandoned(records)).isNull();
+    }
+
+    @Test
+    void aLeaderThatNobodyReplacedDidNotSwitchOver() {
+        add(20, "pg0", Rule.HAND_OVER);
+        add(50, "pg0", Rule.WIN_RACE, Rule.PROMOTE, Rule.LEADS);
+        assertThat(summary("pg0").reason())
+                .isEqualTo("resumed as the leader after an abandoned switchover");
+    }
+
+    @Test
     void aSwitchoverToAMemberThatIsGoneIsNotTheCause() {
         add(20, "pg0", Rule.HAND_OVER);
         add(25, "pg0", Rule.FOLLOWS);

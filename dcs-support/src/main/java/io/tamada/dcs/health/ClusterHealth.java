@@ -1,0 +1,117 @@
+package io.tamada.dcs.health;
+
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.MemberName;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The verdict on a cluster, or on one Citus group.
+///
+/// @param leader the member that serves as the primary or standby leader; null if none does
+/// @param members the members in the DCS
+/// @param missing the members that have left the DCS and still have slots
+/// @param reasons why the cluster is not healthy, the critical ones first
+public record ClusterHealth(
+        State state,
+        @Nullable String leader,
+        List<String> members,
+        List<String> missing,
+        FailoverOutlook failover,
+        List<Reason> reasons) {
+
+    /// The metric exposes the ordinal, so the order must not change.
+    public enum State {
+        /// The leader serves, a failover would succeed, and there is no alarm.
+        HEALTHY,
+        /// The leader serves, but something needs attention.
+        DEGRADED,
+        /// No leader is seen to serve, or its commits are blocked.
+        UNAVAILABLE;
+
+        /// Returns the name under which it is published.
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// An alarm that a member has raised, or one that shows only when all members are compared.
+    ///
+    /// @param member whom it concerns; null for the whole cluster
+    public record Reason(@Nullable String member, Alarm alarm) {
+
+        /// Returns the member's name, or `cluster`.
+        public String about() {
+            return member == null ? "cluster" : member;
+        }
+    }
+
+    public ClusterHealth {
+        members = List.copyOf(members);
+        missing = List.copyOf(missing);
+        reasons = List.copyOf(reasons);
+    }
+
+    /// Judges a cluster. Has no side effects.
+    public static ClusterHealth of(HealthFacts facts) {
+        FailoverOutlook failover = FailoverOutlook.of(facts);
+        List<Reason> reasons =
+                HealthReasons.of(facts, failover).stream()
+                        .sorted(Comparator.comparing((Reason r) -> r.alarm().severity()).reversed())
+                        .toList();
+        MemberName leader = facts.serving();
+        State state;
+        if (leader == null
+                || reasons.stream().anyMatch(r -> r.alarm().is(HealthReasons.COMMITS_BLOCKED))) {
+            state = State.UNAVAILABLE;
+        } else {
+            state = reasons.isEmpty() ? State.HEALTHY : State.DEGRADED;
+        }
+        return new ClusterHealth(
+                state,
+                leader == null ? null : leader.value(),
+                facts.view().members().keySet().stream().map(MemberName::value).toList(),
+                facts.missing(),
+                failover,
+                reasons);
+    }
+
+    /// Whether no reason concerns this member.
+    public boolean isHealthy(String member) {
+        return reasons.stream().noneMatch(r -> member.equals(r.member()));
+    }
+
+    /// Returns the state and the number of healthy members, as in `degraded, 2 of 3 members
+    /// healthy`.
+    public String summary() {
+        return "%s, %d of %d members healthy"
+                .formatted(
+                        state.text(),
+                        members.stream().filter(this::isHealthy).count(),
+                        members.size() + missing.size());
+    }
+
+    /// Returns the JSON form.
+    public Map<String, @Nullable Object> document() {
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("state", state.text());
+
+        out.put("leader", leader);
+        out.put("members", members);
+        out.put("healthy_members", members.stream().filter(this::isHealthy).toList());
+        out.put("missing", missing);
+        out.put("failover", failover.document());
+        out.put("reasons", reasons.stream().map(ClusterHealth::document).toList());
+        return out;
+    }
+
+    private static Map<String, @Nullable Object> document(Reason reason) {
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("member", reason.member());
+        out.putAll(reason.alarm().document());
+        return out;
+    }
+}

@@ -1,0 +1,165 @@
+package io.tamada.dcs.health;
+
+import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What would happen if the leader failed now, provided that the DCS outlives it.
+///
+/// @param candidates the members that could be promoted, best first; empty if a failover would fail
+/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged
+/// @param obstacle why a failover would fail; empty if it would succeed
+/// @param objections for each member other than the leader, what speaks against it
+public record FailoverOutlook(
+        List<String> candidates,
+        boolean mayLoseCommits,
+        String obstacle,
+        Map<String, List<Objection>> objections) {
+
+    public FailoverOutlook {
+        candidates = List.copyOf(candidates);
+        objections = Collections.unmodifiableMap(new TreeMap<>(objections));
+    }
+
+    /// Whether an automatic failover would succeed.
+    public boolean isPossible() {
+        return !candidates.isEmpty();
+    }
+
+    /// Returns the member that would be promoted; null if a failover would fail. Among equals, the
+    /// first to take the leader key wins.
+    public @Nullable String candidate() {
+        return isPossible() ? candidates.getFirst() : null;
+    }
+
+    /// Returns the outlook as one sentence, without a full stop.
+    public String sentence() {
+        if (!isPossible()) {
+            return "A failover would fail: " + obstacle;
+        }
+        List<String> others = candidates.subList(1, candidates.size());
+        return "A failover would promote %s%s and %s"
+                .formatted(
+                        candidates.getFirst(),
+                        others.isEmpty() ? "" : " (or " + String.join(", ", others) + ")",
+                        mayLoseCommits ? "could lose the latest commits" : "lose no commits");
+    }
+
+    static FailoverOutlook of(HealthFacts facts) {
+        Eligibility rules = facts.eligibility();
+        MemberName serving = facts.serving();
+        Map<String, List<Objection>> objections = new TreeMap<>();
+        Map<String, Answered> eligible = new TreeMap<>();
+        for (MemberName name : facts.view().members().keySet()) {
+            if (facts.view().leader().isHeldBy(name) || name.equals(serving)) {
+                continue;
+            }
+            var answer = facts.report(name).answer();
+            List<Objection> found = new ArrayList<>(rules.objections(name, answer));
+            // Without a leader nobody receives WAL. With a quorum, the votes prove that a member
+            // has all commits.
+            found.removeIf(o ->
+                    (o.reason() == Reason.NO_WAL && serving == null)
+                            || (o.reason() == Reason.NOT_SYNCHRONOUS && rules.needsQuorum()));
+            objections.put(name.value(), List.copyOf(found));
+            if (found.isEmpty() && answer instanceof Answered a) {
+                eligible.put(name.value(), a);
+            }
+        }
+        String obstacle = ofCluster(facts, rules);
+        if (obstacle.isEmpty() && eligible.isEmpty()) {
+            obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
+        }
+        if (!obstacle.isEmpty()) {
+            return new FailoverOutlook(
+                    List.of(), !facts.settings().isStandbyCluster(), obstacle, objections);
+        }
+        return new FailoverOutlook(
+                eligible.entrySet().stream()
+                        .sorted(Map.Entry.comparingByValue(Eligibility.BEST_FIRST))
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                !rules.isSynchronous() && !facts.settings().isStandbyCluster(),
+                "",
+                objections);
+    }
+
+    /// Returns what keeps every member from being promoted; empty if nothing does.
+    private static String ofCluster(HealthFacts facts, Eligibility rules) {
+        if (facts.settings().paused()) {
+            return "the cluster is paused";
+        }
+        if (!facts.dcsReachable() || !facts.inFailsafe().isEmpty()) {
+            return "the DCS is unreachable";
+        }
+        List<MemberName> survivors =
+                facts.view().members().keySet().stream()
+                        .filter(name -> !facts.view().leader().isHeldBy(name))
+                        .toList();
+        var sync = facts.view().sync().value();
+        long voters =
+                survivors.stream()
+                        .filter(sync::includes)
+                        .filter(name ->
+                                rules.first(
+                                                name,
+                                                facts.report(name).answer(),
+                                                Set.of(Reason.UNREACHABLE, Reason.OBSTACLE))
+                                        == null)
+                        .count();
+        if (rules.needsQuorum() && voters <= sync.quorum()) {
+            return "%d of the %d quorum standbys that an election needs are available"
+                    .formatted(voters, sync.quorum() + 1);
+        }
+        FailsafeList list = facts.view().failsafe().value();
+        long votes =
+                survivors.stream()
+                        .filter(name -> list.includes(name) && facts.report(name).problem() == null)
+                        .count();
+        return list.needsVotes() && votes < list.majority()
+                ? "fewer than a majority of the failsafe members would remain"
+                : "";
+    }
+
+    private static String sentences(Map<String, List<Objection>> objections) {
+        return objections.entrySet().stream()
+                .map(e -> e.getKey() + " " + e.getValue().getFirst().sentence())
+                .collect(Collectors.joining("; "));
+    }
+
+    Map<String, @Nullable Object> document() {
+        Map<String, Object> against = new LinkedHashMap<>();
+        objections.forEach((name, all) ->
+                against.put(
+                        name,
+                        all.stream()
+                                .map(o ->
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "code",
+                                                        o.reason().code(),
+                                                        "message",
+                                                        o.sentence())))
+                                .toList()));
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("possible", isPossible());
+        out.put("candidate", candidate());
+        out.put("candidates", candidates);
+        out.put("may_lose_commits", mayLoseCommits);
+        out.put("message", sentence());
+        out.put("objections", against);
+        return out;
+    }
+}

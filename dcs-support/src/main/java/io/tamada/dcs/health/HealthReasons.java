@@ -1,0 +1,219 @@
+package io.tamada.dcs.health;
+
+import io.tamada.dcs.health.ClusterHealth.Reason;
+import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.model.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds everything that keeps a cluster from being healthy.
+///
+/// Scripts search the output of `list` for the words of its table, such as `running` and
+/// `streaming`, so the messages avoid them.
+public final class HealthReasons {
+
+    /// Automatic failover is disabled.
+    public static final AlarmCode PAUSED = AlarmCode.warning("cluster_paused");
+
+    /// A member does not respond.
+    public static final AlarmCode UNREACHABLE = AlarmCode.critical("member_unreachable");
+
+    static final AlarmCode LEADER_DOWN = AlarmCode.critical("leader_down");
+    static final AlarmCode SEVERAL_LEADERS = AlarmCode.critical("several_leaders");
+    static final AlarmCode COMMITS_BLOCKED = AlarmCode.critical("commits_blocked");
+    static final AlarmCode FEW_SYNC_STANDBYS = AlarmCode.warning("too_few_sync_standbys");
+    static final AlarmCode FAILSAFE_ACTIVE = AlarmCode.critical("failsafe_active");
+    static final AlarmCode NO_FAILOVER = AlarmCode.critical("no_failover_candidate");
+    static final AlarmCode MISSING = AlarmCode.warning("member_missing");
+
+    static final AlarmCode DOWN = AlarmCode.critical("member_down");
+    static final AlarmCode NOT_REPLICATING = AlarmCode.critical("replication_broken");
+    static final AlarmCode OTHER_TIMELINE = AlarmCode.critical("on_other_timeline");
+    static final AlarmCode LAGGING = AlarmCode.warning("replication_lag");
+    static final AlarmCode NOT_PROMOTABLE = AlarmCode.warning("promotion_obstacle");
+
+    private final HealthFacts facts;
+    private final Eligibility rules;
+    private final @Nullable MemberName serving;
+    private final List<Reason> found = new ArrayList<>();
+
+    private HealthReasons(HealthFacts facts) {
+        this.facts = facts;
+        this.rules = facts.eligibility();
+        this.serving = facts.serving();
+    }
+
+    static List<Reason> of(HealthFacts facts, FailoverOutlook failover) {
+        HealthReasons reasons = new HealthReasons(facts);
+        reasons.leadership();
+        reasons.synchronous();
+        facts.members().forEach(reasons::member);
+        facts.missing().forEach(reasons::missing);
+        reasons.succession(failover);
+        return reasons.found;
+    }
+
+    private void leadership() {
+        MemberName holder = facts.view().leaderName();
+        if (!facts.dcsReachable()) {
+            add(
+                    null,
+                    AlarmCode.DCS_UNREACHABLE,
+                    "the DCS is unreachable, so the list of members may be outdated",
+                    "restore access to the DCS");
+        }
+        if (holder == null && (facts.dcsReachable() || serving == null)) {
+            add(null, AlarmCode.NO_LEADER, "there is no leader", command("why"));
+        } else if (holder != null && serving == null) {
+            add(
+                    null,
+                    LEADER_DOWN,
+                    holder + " holds the leader key, but is not seen to serve as the leader",
+                    command("why"));
+        }
+        List<MemberName> leading = facts.leading();
+        if (leading.size() > 1) {
+            add(
+                    null,
+                    SEVERAL_LEADERS,
+                    "several members act as the leader: " + leading,
+                    "stop PostgreSQL on those that do not hold the leader key");
+        }
+        for (MemberName name : facts.inFailsafe()) {
+            add(
+                    name,
+                    FAILSAFE_ACTIVE,
+                    "failsafe mode is active because the DCS is unreachable",
+                    "restore access to the DCS");
+        }
+        if (facts.settings().paused()) {
+            add(null, PAUSED, "paused; automatic failover is disabled", command("resume"));
+        }
+    }
+
+    private void synchronous() {
+        ReplicationMode mode = facts.settings().replication();
+        long available =
+                facts.members().stream()
+                        .filter(m ->
+                                facts.view().sync().value().lists(m.name())
+                                        && Eligibility.receivesWal(m))
+                        .count();
+
+        if (serving == null || !facts.dcsReachable() || available >= mode.wanted()) {
+            return;
+        }
+        String message =
+                "%d of %d synchronous standbys are available".formatted(available, mode.wanted());
+        String remedy = "check that the replicas receive WAL: " + command("list");
+        if (available == 0 && mode.isStrict()) {
+            add(null, COMMITS_BLOCKED, message + "; commits are blocked", remedy);
+        } else {
+            add(null, FEW_SYNC_STANDBYS, message, remedy);
+        }
+    }
+
+    private void member(MemberStatus member) {
+        MemberName name = member.name();
+        MemberReport report = facts.report(name);
+        facts.alarms(member).forEach(alarm -> found.add(new Reason(name.value(), alarm)));
+        if (report.problem() != null) {
+            add(
+                    name,
+                    UNREACHABLE,
+                    "the REST API is unreachable: " + report.problem(),
+                    "check that its agent is up, and check restapi.connect_address");
+        } else if (!HealthFacts.isRunning(report)) {
+            add(name, DOWN, "PostgreSQL is in state '" + report.state() + "'", why(name));
+        } else if (report.answer() instanceof Answered answer) {
+            Objection obstacle = rules.first(name, answer, Set.of(Objection.Reason.OBSTACLE));
+            if (obstacle != null) {
+                add(name, NOT_PROMOTABLE, obstacle.sentence(), why(name));
+            }
+            if (serving != null && answer.inRecovery()) {
+                standby(member, answer, serving);
+            }
+        }
+    }
+
+    private void standby(MemberStatus member, Answered answer, MemberName leader) {
+        MemberName name = member.name();
+        if (name.equals(leader)) {
+            // A standby leader may live on the archive.
+            if (member.replicationState() == null) {
+                add(
+                        name,
+                        NOT_REPLICATING,
+                        "replication from the source cluster is broken",
+                        why(name));
+            }
+            return;
+        }
+
+        // The member's own alarm has the cause.
+        if (!Eligibility.receivesWal(member)
+                && facts.alarms(member).stream()
+                        .noneMatch(a -> a.is(AlarmCode.STANDBY_WITHOUT_WAL))) {
+            add(name, NOT_REPLICATING, "replication is broken: no WAL arrives", why(name));
+        }
+        Timeline wanted = facts.report(leader).answer() instanceof Answered a ? a.timeline() : null;
+        if (wanted != null && answer.timeline() != null && !wanted.equals(answer.timeline())) {
+            add(
+                    name,
+                    OTHER_TIMELINE,
+                    "on timeline %s, but the leader is on timeline %s"
+                            .formatted(answer.timeline(), wanted),
+                    why(name));
+        }
+        Objection lag = rules.first(name, answer, Set.of(Objection.Reason.LAG));
+        if (lag != null && !answer.tags().noFailover()) {
+            add(name, LAGGING, lag.sentence(), "check its disk and network throughput");
+        }
+    }
+
+    private void missing(String name) {
+        String remedy = "start it, or remove it: %s %s".formatted(command("remove-member"), name);
+        found.add(
+                new Reason(
+                        name,
+                        MISSING.problem("is missing: its key has left the DCS", remedy)
+                                .since(null)));
+    }
+
+    /// A pause and an unreachable DCS are reasons of their own.
+    private void succession(FailoverOutlook failover) {
+        if (!failover.isPossible()
+                && !facts.settings().paused()
+                && facts.dcsReachable()
+                && facts.inFailsafe().isEmpty()) {
+            add(
+                    null,
+                    NO_FAILOVER,
+                    "no member can take over when the leader fails",
+                    "add a replica, or repair the existing ones");
+        }
+    }
+
+    private void add(@Nullable MemberName member, AlarmCode code, String message, String remedy) {
+        found.add(
+                new Reason(
+                        member == null ? null : member.value(),
+                        code.problem(message, remedy).since(null)));
+    }
+
+    private String why(MemberName member) {
+        return command("why") + " --member " + member;
+    }
+
+    private String command(String name) {
+        return "tamadactl " + name + " " + facts.cluster();
+    }
+}

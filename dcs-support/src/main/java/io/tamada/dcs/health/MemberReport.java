@@ -1,0 +1,161 @@
+package io.tamada.dcs.health;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Values;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The status document of a Tamada or Patroni member, or the reason why there is none.
+///
+/// @param document empty if the member did not respond
+/// @param problem null if the member responded
+public record MemberReport(Map<String, @Nullable Object> document, @Nullable String problem) {
+
+    /// The field that is present while a standby still replays the WAL that it had at startup.
+    public static final String REPLAYING = "replaying";
+
+    /// The field with the reasons for `watchdog_failed`.
+    public static final String OBSTACLES = "promotion_obstacles";
+
+    /// The field with the names of members that this one has seen leave, while they have slots.
+    public static final String ABSENT = "absent_members";
+
+    /// Parses the body of a response, whatever its status code.
+    public static MemberReport parse(String body) {
+        try {
+            return new MemberReport(Json.parseObject(body), null);
+        } catch (JsonException e) {
+            return unreachable("responded without a status document");
+        }
+    }
+
+    public static MemberReport unreachable(String problem) {
+        return new MemberReport(Map.of(), problem);
+    }
+
+    /// Returns what an election needs. A document without a WAL position means that the member's
+    /// PostgreSQL did not respond, and the member is treated as unreachable.
+    public PeerAnswer answer() {
+        if (problem != null) {
+            return new PeerAnswer.Silent(problem);
+        }
+        Object wal = document.get("xlog") != null ? document.get("xlog") : document.get("wal");
+        if (!(wal instanceof Map<?, ?> positions)) {
+            return new PeerAnswer.Silent(
+                    "responded without a WAL position, state: " + state(),
+                    has(MemberRole.UNINITIALIZED));
+        }
+        long location = number(positions.get("location"));
+        boolean primary = location > 0 || has(MemberRole.PRIMARY);
+        long position =
+                primary
+                        ? location
+                        : Math.max(
+                                number(positions.get("received_location")),
+                                number(positions.get("replayed_location")));
+        long timeline = number(document.get("timeline"));
+        return new PeerAnswer.Answered(
+                !primary,
+                Lsn.of(Math.max(0, position)),
+                timeline > 0 && timeline <= Integer.MAX_VALUE ? Timeline.of((int) timeline) : null,
+                tags(),
+                flag("watchdog_failed"),
+                own().get("lease_generation") instanceof String generation ? generation : null,
+                own().containsKey(REPLAYING),
+                Lineage.parse(own().get(MemberStatus.LINEAGE)),
+                obstacles());
+    }
+
+    /// Returns the state of PostgreSQL; `unknown` if the server or the member does not respond.
+    String state() {
+        return Objects.toString(document.get("state"), "unknown");
+    }
+
+    boolean has(MemberRole role) {
+        return document.get("role") instanceof String text
+                && MemberRole.of(text).filter(role::equals).isPresent();
+    }
+
+    boolean flag(String key) {
+        return Values.bool(document.get(key)).orElse(false);
+    }
+
+    @Nullable String replicationState() {
+        return document.get("replication_state") instanceof String text ? text : null;
+    }
+
+    /// Whether this member streams WAL to the other.
+    boolean sendsTo(MemberName other) {
+        return document.get("replication") instanceof List<?> senders
+                && senders.stream()
+                        .anyMatch(s ->
+                                s instanceof Map<?, ?> sender
+                                        && "streaming".equals(sender.get("state"))
+                                        && other.value().equals(sender.get("application_name")));
+    }
+
+    /// Returns the member's current alarms.
+    public List<Alarm> alarms() {
+        return Alarm.parse(
+                own().get("alarms"),
+                own().get(MemberStatus.ALARM) instanceof String text ? text : null);
+    }
+
+    Stream<MemberName> absentMembers() {
+        return own().get(ABSENT) instanceof List<?> names
+                ? names.stream()
+                        .mapMulti((name, found) -> {
+                            if (name instanceof String text
+                                    && !text.isBlank()
+                                    && !text.equals(MemberName.RESERVED)) {
+                                found.accept(MemberName.of(text));
+                            }
+                        })
+                : Stream.empty();
+    }
+
+    Tags tags() {
+        Map<String, Object> result = new LinkedHashMap<>();
+        if (document.get("tags") instanceof Map<?, ?> map) {
+            map.forEach((name, tag) -> {
+                if (tag != null) {
+                    result.put(String.valueOf(name), tag);
+                }
+            });
+        }
+        return new Tags(result);
+    }
+
+    private Set<PromotionObstacle> obstacles() {
+        return Stream.of(PromotionObstacle.values())
+                .filter(o ->
+                        own().get(OBSTACLES) instanceof List<?> codes && codes.contains(o.code()))
+                .collect(Collectors.toSet());
+    }
+
+    /// Returns the fields that only Tamada reports.
+    private Map<?, ?> own() {
+        return document.get("tamada") instanceof Map<?, ?> map ? map : Map.of();
+    }
+
+    private static long number(@Nullable Object value) {
+        return value instanceof Long number ? number : 0;
+    }
+}

@@ -1,0 +1,288 @@
+package io.tamada.dcs.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SyncState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Starts from a healthy cluster: the leader `a`, and the standbys `b` and `c`, which run Patroni.
+class ClusterHealthTest {
+
+    private static final MemberName A = MemberName.of("a");
+    private static final MemberName B = MemberName.of("b");
+    private static final MemberName C = MemberName.of("c");
+    private static final long END = 5_000_000;
+    private static final String STREAMING = "'replication_state': 'streaming'";
+
+    private final ClusterView.Builder view = ClusterView.builder().leader(A);
+    private final Map<String, Object> config = new HashMap<>();
+    private final Map<MemberName, MemberReport> reports = new HashMap<>();
+    private boolean dcsReachable = true;
+
+    @BeforeEach
+    void healthy() {
+        List.of(A, B, C).forEach(name -> view.member(MemberStatus.builder(name).build()));
+        view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b", "c")));
+        primary(A, "'tags': {}");
+        standby(B, END, STREAMING);
+        standby(C, END - 1, STREAMING);
+    }
+
+    private void report(MemberName name, String fields) {
+        reports.put(name, MemberReport.parse(("{" + fields + "}").replace('\'', '"')));
+    }
+
+    private void primary(MemberName name, String more) {
+        report(
+                name,
+                "'state': 'running', 'role': 'primary', 'timeline': 1, 'xlog': {'location': %d}, %s"
+                        .formatted(END, more));
+    }
+
+    private void standby(MemberName name, long position, String more) {
+        report(
+                name,
+                "'state': 'running', 'role': 'replica', 'timeline': 1, 'xlog': {'received_location': %d}, %s"
+                        .formatted(position, more));
+    }
+
+    /// Also checks that no text has a gap in it.
+    private ClusterHealth expect(State state, String... reasons) {
+        ClusterHealth health =
+                ClusterHealth.of(
+                        HealthFacts.collect(
+                                "demo",
+                                view.build(),
+                                ClusterSettings.of(ConfigDocument.of(config)),
+                                dcsReachable,
+                                (members, _) ->
+                                        members.stream()
+                                                .map(m ->
+                                                        reports.getOrDefault(
+                                                                m.name(),
+                                                                MemberReport.unreachable(
+                                                                        "timed out")))
+                                                .toList()));
+        assertThat(health.reasons())
+                .extracting(r -> r.about() + " " + r.alarm().code())
+                .containsExactlyInAnyOrder(reasons);
+        assertThat(health.state()).isEqualTo(state);
+        assertThat(health.reasons())
+                .extracting(r -> r.alarm().text())
+                .noneMatch(text -> text.contains("null"));
+        assertThat(health.failover().sentence()).doesNotContain("null");
+        return health;
+    }
+
+    @Test
+    void asynchronousReplicationIsHealthyButMayLoseCommits() {
+        ClusterHealth health = expect(State.HEALTHY);
+        assertThat(health.summary()).isEqualTo("healthy, 3 of 3 members healthy");
+        assertThat(health.failover().sentence())
+                .isEqualTo("A failover would promote b (or c) and could lose the latest commits");
+    }
+
+    @Test
+    void onlyASynchronousStandbyCanTakeOver() {
+        config.put("synchronous_mode", true);
+        view.sync(SyncState.of(A, List.of(C), 0));
+        assertThat(expect(State.HEALTHY).failover().sentence())
+                .isEqualTo("A failover would promote c and lose no commits");
+        view.sync(SyncState.of(A, List.of(), 0));
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "cluster too_few_sync_standbys",
+                                        "cluster no_failover_candidate")
+                                .failover()
+                                .obstacle())
+                .contains("b is not a synchronous standby");
+    }
+
+    @Test
+    void strictModeWithoutAStandbyBlocksCommits() {
+        config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        view.sync(SyncState.of(A, List.of(C), 0));
+        reports.remove(C);
+        expect(
+                State.UNAVAILABLE,
+                "cluster commits_blocked",
+                "c member_unreachable",
+                "cluster no_failover_candidate");
+        primary(A, "'replication': [{'application_name': 'c', 'state': 'streaming'}]");
+        expect(State.DEGRADED, "c member_unreachable", "cluster no_failover_candidate");
+    }
+
+    @Test
+    void aQuorumElectionNeedsEnoughVoters() {
+        config.put("synchronous_mode", "quorum");
+        view.sync(SyncState.of(A, List.of(B, C), 1));
+        assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isFalse();
+        reports.remove(C);
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "c member_unreachable",
+                                        "cluster no_failover_candidate")
+                                .failover()
+                                .obstacle())
+                .startsWith("1 of the 2 quorum standbys");
+    }
+
+    @Test
+    void aStandbyThatReceivesNoWalCannotTakeOver() {
+        standby(B, END, "'tags': {}");
+        assertThat(expect(State.DEGRADED, "b replication_broken").failover().candidates())
+                .containsExactly("c");
+    }
+
+    @Test
+    void aLaggingStandbyMattersUnlessItIsNoCandidate() {
+        standby(B, 1, STREAMING);
+        expect(State.DEGRADED, "b replication_lag");
+        standby(
+                B,
+                1,
+                "'replication_state': 'in archive recovery', 'tags': {'nofailover': true, 'nostream': true}");
+        expect(State.HEALTHY);
+    }
+
+    @Test
+    void theKeysOfALostLeaderProveNothing() {
+        reports.remove(A);
+        standby(B, END, "'tags': {}");
+        ClusterHealth health =
+                expect(State.UNAVAILABLE, "cluster leader_down", "a member_unreachable");
+        assertThat(health.leader()).isNull();
+        assertThat(health.failover().candidate()).isEqualTo("b");
+    }
+
+    @Test
+    void aPrimaryThatOnlyLocksOutItsAgentIsAvailable() {
+        report(
+                A,
+                "'state': 'unknown', 'role': 'primary', 'tamada': {'alarms': [{'code': 'login_refused'}]}");
+        expect(State.DEGRADED, "a login_refused", "a member_down");
+        report(A, "'state': 'unknown', 'role': 'primary'");
+        expect(State.UNAVAILABLE, "cluster leader_down", "a member_down");
+    }
+
+    @Test
+    void alarmsOfThisAndOfEarlierReleasesAreReasons() {
+        primary(
+                A,
+                "'tamada': {'alarms': [{'code': 'x', 'severity': 'warning', 'since': '2026-01-01T00:00:00Z'}]}");
+        standby(C, END, STREAMING + ", 'tamada': {'alarm': 'a callback failed'}");
+        assertThat(expect(State.DEGRADED, "a x", "c other").reasons().getFirst().alarm().since())
+                .isEqualTo(Instant.parse("2026-01-01T00:00:00Z"));
+    }
+
+    @Test
+    void aPausedClusterDoesNotFailOverAndMayRunWithoutTheKey() {
+        config.put("pause", true);
+        assertThat(expect(State.DEGRADED, "cluster cluster_paused").failover().isPossible())
+                .isFalse();
+        view.leader(LeaderKey.free());
+        expect(State.DEGRADED, "cluster cluster_paused", "cluster no_leader");
+    }
+
+    @Test
+    void withoutTheDcsTheMembersSayWhoLeads() {
+        dcsReachable = false;
+        standby(A, END, STREAMING);
+        expect(State.UNAVAILABLE, "cluster dcs_unreachable", "cluster leader_down");
+        primary(B, "'tags': {}");
+        ClusterHealth health = expect(State.DEGRADED, "cluster dcs_unreachable");
+        assertThat(health.leader()).isEqualTo("b");
+        assertThat(health.failover().isPossible()).isFalse();
+    }
+
+    @Test
+    void aPrimaryInFailsafeModeServesWithoutItsKeys() {
+        config.put("failsafe_mode", true);
+        view.leader(LeaderKey.free())
+                .withoutMember(A)
+                .failsafe(FailsafeList.ofAll(Map.of(A, "a", B, "b", C, "c")));
+        primary(A, "'failsafe_mode_is_active': true");
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "cluster no_leader",
+                                        "a failsafe_active",
+                                        "a member_missing")
+                                .failover()
+                                .isPossible())
+                .isFalse();
+    }
+
+    @Test
+    void quorumFailsafeNeedsAMajority() {
+        config.put("failsafe_mode", "quorum");
+        view.failsafe(new FailsafeList(Map.of(A, "a", B, "b", C, "c"), Duration.ofSeconds(30)));
+        expect(State.HEALTHY);
+        reports.remove(C);
+        expect(State.DEGRADED, "c member_unreachable", "cluster no_failover_candidate");
+    }
+
+    @Test
+    void twoPrimariesAreReportedAndNeitherIsACandidate() {
+        primary(B, "'tags': {}");
+        assertThat(expect(State.DEGRADED, "cluster several_leaders").failover().candidates())
+                .containsExactly("c");
+    }
+
+    @Test
+    void aStandbyClusterHasNoCommitsToLose() {
+        config.put("standby_cluster", Map.of("host", "source"));
+        String leader =
+                "'state': 'running', 'role': 'standby_leader', 'timeline': 1, 'xlog': {'received_location': 5000000}";
+        report(A, leader + ", 'replication_state': 'in archive recovery'");
+        assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isFalse();
+        report(A, leader);
+        expect(State.DEGRADED, "a replication_broken");
+    }
+
+    @Test
+    void aMemberIsMissingWhileItHasSlots() {
+        view.withoutMember(C);
+        ClusterHealth health = expect(State.DEGRADED, "c member_missing");
+        assertThat(health.summary()).isEqualTo("degraded, 2 of 3 members healthy");
+        view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b")));
+        primary(A, "'tamada': {'absent_members': ['c']}");
+        expect(State.HEALTHY);
+        config.put("slots", Map.of("c", Map.of("type", "physical")));
+        expect(State.DEGRADED, "c member_missing");
+    }
+
+    @Test
+    void aSingleMemberCannotFailOver() {
+        view.withoutMember(B).withoutMember(C).status(ClusterStatus.UNKNOWN);
+        assertThat(expect(State.DEGRADED, "cluster no_failover_candidate").failover().sentence())
+                .isEqualTo("A failover would fail: there is no standby");
+    }
+
+    @Test
+    void aResponseFromSomethingElseIsNotAStatus() {
+        reports.put(C, MemberReport.parse("<html>"));
+        expect(State.DEGRADED, "c member_unreachable");
+        report(C, "");
+        expect(State.DEGRADED, "c member_down");
+    }
+}

@@ -1,0 +1,51 @@
+package io.tamada.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.JsonTree;
+import io.tamada.harness.Member;
+import io.tamada.testkit.Eventually;
+import java.util.List;
+
+/// The assertion on the cluster's health that the fault tests share. Use it on states that last, so
+/// that it never races a lease.
+final class Verdicts {
+
+    private Verdicts() {}
+
+    /// Waits until a member gives this verdict, in texts without gaps.
+    ///
+    /// @param reasons alarm codes that must be among its reasons
+    /// @return the document
+    static JsonTree await(Member asked, State state, String... reasons) {
+        return Eventually.value(
+                "%s judges the cluster %s, because of %s"
+                        .formatted(asked, state.text(), List.of(reasons)),
+                Cluster.TIMEOUT,
+                () -> {
+                    JsonTree verdict = asked.rest().json("/verdict");
+                    List<JsonTree> found = verdict.at("reasons").items();
+                    assertThat(verdict.at("state").text())
+                            .as("%s", verdict)
+                            .isEqualTo(state.text());
+                    assertThat(found)
+                            .extracting(r -> r.at("code").text())
+                            .as("%s", verdict)
+                            .containsAll(List.of(reasons));
+                    assertThat(found)
+                            .extracting(r -> r.at("message").text())
+                            .noneMatch(text -> text.matches("(?s).*\\bnull\\b.*"));
+                    return verdict;
+                });
+    }
+
+    /// Waits until all members stream and the primary finds nothing wrong.
+    ///
+    /// @return the document
+    static JsonTree awaitRecovery(Cluster cluster) {
+        cluster.awaitHealthy();
+        return await(cluster.awaitPrimary(), State.HEALTHY);
+    }
+}

@@ -1,0 +1,112 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.dcs.health.ClusterHealth;
+import io.tamada.dcs.health.HealthFacts;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.time.Deadline;
+import io.tamada.rest.MemberRelay;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the other members for their status and judges the cluster. It runs only on request, and
+/// concurrent requests share one result.
+final class HealthSurvey {
+
+    /// Short, because a scrape of the metrics waits for it.
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final long VALID_NANOS = Duration.ofMillis(500).toNanos();
+
+    private record Result(ClusterHealth health, long atNanos) {}
+
+    private final HaNode node;
+    private final Function<HaStatus, MemberReport> own;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable Result last;
+
+    /// @param own gives the report of this member
+    HealthSurvey(HaNode node, Function<HaStatus, MemberReport> own) {
+        this.node = node;
+        this.own = own;
+    }
+
+    /// Waits for at most two rounds of requests.
+    ClusterHealth health() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            if (last == null || node.time().nanos() - last.atNanos() >= VALID_NANOS) {
+                ClusterHealth health = ClusterHealth.of(facts(node.status()));
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                last = new Result(health, node.time().nanos());
+            }
+            return last.health();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private HealthFacts facts(HaStatus status) {
+        ClusterView view = status.view();
+        return HealthFacts.collect(
+                status.scope(),
+                view == null
+                        ? ClusterView.builder()
+                                .member(MemberStatus.builder(status.member().name()).build())
+                                .build()
+                        : view,
+                status.settings(),
+                status.storeReachable() && status.isViewFreshAt(node.time().nanos()),
+                this::ask);
+    }
+
+    private List<MemberReport> ask(List<MemberStatus> members, String path) {
+
+        List<Future<MemberReport>> replies;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            replies =
+                    members.stream()
+                            .map(member -> threads.submit(() -> ask(member, path)))
+                            .toList();
+        }
+        return replies.stream()
+                .map(reply ->
+                        reply.state() == Future.State.SUCCESS
+                                ? reply.resultNow()
+                                : MemberReport.unreachable("the request was cancelled"))
+                .toList();
+    }
+
+    private MemberReport ask(MemberStatus member, String path) throws InterruptedException {
+        if (member.name().equals(node.status().member().name())) {
+            return own.apply(
+                    path.equals(HealthFacts.FRESH)
+                            ? node.freshStatus(PEER_TIMEOUT)
+                            : node.status());
+        }
+        String url = member.apiUrl();
+        if (url == null) {
+            return MemberReport.unreachable("it has not published an address");
+        }
+        if (!(node.peers() instanceof MemberRelay relay)) {
+            return MemberReport.unreachable("this member cannot query others");
+        }
+        Deadline by = Deadline.after(node.time(), PEER_TIMEOUT);
+        return switch (relay.forward(new Peer(member.name(), url), "GET", "/" + path, null, by)) {
+            case MemberRelay.Reply.Answered(_, _, String text) -> MemberReport.parse(text);
+            case MemberRelay.Reply.Silent(String problem) -> MemberReport.unreachable(problem);
+        };
+    }
+}

@@ -1,0 +1,111 @@
+package io.tamada.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.HaEvent;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// `GET /verdict` and its metrics, served by the leader `pg0`.
+class VerdictTest {
+
+    private static final String STANDBY =
+            """
+            {"state": "running", "role": "replica", "replication_state": "streaming", "timeline": 1,
+             "xlog": {"received_location": %d}}
+            """;
+
+    private static final long END = 50_331_744;
+
+    private final FakeNode node = new FakeNode();
+    private final RestServer server;
+    private final ClusterView.Builder view =
+            ClusterView.builder()
+                    .leader(Statuses.PG0)
+                    .member(MemberStatus.builder(Statuses.PG0).build())
+                    .member(
+                            MemberStatus.builder(Statuses.PG1)
+                                    .apiUrl("http://pg1.invalid:1/patroni")
+                                    .build())
+                    .status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("pg0", "pg1")));
+
+    VerdictTest() throws IOException {
+        server =
+                RestServer.start(
+                        RestSettings.of(ConfigDocument.of(Map.of("listen", "127.0.0.1:0"))),
+                        node,
+                        () -> {});
+        node.status = Statuses.primary().at(node.time).view(view.build()).build();
+        node.documents.put("pg1/health", STANDBY.formatted(END));
+    }
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    private String get(String path) throws IOException {
+        return RawHttp.get(server.address(), path).body();
+    }
+
+    @Test
+    void theRouteAndTheMetricsShareOneSurvey() throws IOException {
+        assertThat(get("/verdict"))
+                .contains(
+                        "\"state\": \"healthy\"",
+                        "\"candidate\": \"pg1\"",
+                        "\"may_lose_commits\": true");
+        assertThat(get("/metrics"))
+                .contains(
+                        "tamada_cluster_health{scope=\"batman\",name=\"pg0\"} 0\n",
+                        "tamada_failover_possible{scope=\"batman\",name=\"pg0\"} 1\n");
+        assertThat(node.relayed).containsExactly("pg1 GET /health null");
+
+        node.documents.clear();
+        node.time.advance(Duration.ofSeconds(1));
+        assertThat(get("/verdict"))
+                .contains("\"state\": \"degraded\"", "member_unreachable", "\"possible\": false");
+        assertThat(get("/metrics"))
+                .contains("tamada_cluster_health{scope=\"batman\",name=\"pg0\"} 1\n");
+    }
+
+    @Test
+    void anOldPositionIsNotMistakenForLag() throws IOException {
+        node.documents.put("pg1/health", STANDBY.formatted(1));
+        node.documents.put("pg1/patroni", STANDBY.formatted(END));
+        assertThat(get("/verdict")).contains("\"state\": \"healthy\"");
+    }
+
+    @Test
+    void aStaleViewIsNeverHealthy() throws IOException {
+        node.status = Statuses.primary().at(node.time).view(view.build()).staleView().build();
+        assertThat(get("/verdict"))
+                .contains("\"state\": \"degraded\"", "dcs_unreachable", "\"possible\": false");
+    }
+
+    @Test
+    void aMemberThatHasNeverReadTheDcsStillAnswers() throws IOException {
+        node.status = Statuses.replica().at(node.time).view(null).build();
+        assertThat(get("/verdict")).contains("\"state\": \"unavailable\"", "dcs_unreachable");
+    }
+
+    @Test
+    void aMissingMemberKeepsItsName() throws IOException {
+        node.tell(new HaEvent.MemberChanged(Instant.EPOCH, MemberName.of("PG-2"), null, null));
+        view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("pg0", "pg1", "pg_2")));
+        node.status = Statuses.primary().at(node.time).view(view.build()).build();
+        assertThat(get("/verdict")).contains("\"state\": \"degraded\"", "\"missing\": [\"PG-2\"]");
+        assertThat(get("/cluster")).doesNotContain("PG-2");
+    }
+}
