@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts HA decisions and their inputs to and from JSON trees, for journal dumps.
 ///
-/// Dynamic configuration values whose names suggest a secret are masked. The format is specific to
-/// this version; other versions cannot read it.
+/// Dynamic configuration values whose names suggest a secret are masked. Later releases can read
+/// the result, but earlier ones cannot.
 public final class ObservationCodec {
 
     private final RecordTree tree;
@@ -70,7 +70,8 @@ public final class ObservationCodec {
     ///
     /// @throws JsonException if the tree is not an observation
     public Observation read(Object observation) {
-        if (tree.read(observation, Observation.class) instanceof Observation seen) {
+        if (tree.read(FlatMemory.converted(observation, tree), Observation.class)
+                instanceof Observation seen) {
             return seen;
         }
         throw new JsonException("JSON: an observation was expected");

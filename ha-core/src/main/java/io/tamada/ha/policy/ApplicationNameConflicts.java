@@ -69,9 +69,9 @@ final class ApplicationNameConflicts {
     /// Returns the members that must not become or remain synchronous. Without slots, a new one
     /// must first publish that it is streaming.
     static Set<MemberName> excluded(DecisionContext d, ClusterView view) {
-        Set<MemberName> excluded = of(d.seen, view, d.memory.senders);
+        Set<MemberName> excluded = of(d.seen, view, d.memory.replication.senders());
         if (!d.seen.settings().useSlots()) {
-            d.memory.senders.deniedSince().keySet().stream()
+            d.memory.replication.senders().deniedSince().keySet().stream()
                     .filter(name -> !view.sync().value().lists(name))
                     .forEach(excluded::add);
         }

@@ -35,7 +35,7 @@ final class BootstrapRules {
         if (s.problem() != null) {
             return d.hold(Rule.DATA_UNREADABLE, s.problem());
         }
-        if (d.paused()) {
+        if (!d.permits(Rule.CLONE)) {
             return d.hold(Rule.EMPTY_IN_PAUSE);
         }
         if (d.applied(Rule.WIN_BOOTSTRAP)) {
@@ -53,7 +53,7 @@ final class BootstrapRules {
     }
 
     private static Decision create(DecisionContext d) {
-        d.memory.bootstrap = Memory.Bootstrap.CREATING;
+        BootstrapState.enter(d, BootstrapState.Phase.CREATING);
         StandbyCluster source = d.seen.settings().standbyCluster();
         return source == null
                 ? d.begin(Rule.BOOTSTRAP, new PostgresTask.Initialize())
@@ -89,17 +89,13 @@ final class BootstrapRules {
                 view.isLeaderless()
                         && view.members().values().stream()
                                 .allMatch(m -> m.state().equals(PostgresState.STOPPED.text()));
-        if (!idle
-                || !(view.initialization() instanceof Initialization.InProgress(Revision claim))) {
-            d.memory.idleClaim = null;
-            return null;
-        }
-        IdleClaim known = d.memory.idleClaim;
-        if (known == null || !known.claim().equals(claim)) {
-            d.memory.idleClaim = new IdleClaim(claim, d.seen.now());
-            return null;
-        }
-        return d.hasElapsed(known.sinceNanos(), d.ttl()) && d.notYet(Rule.BOOTSTRAP_ABANDONED)
+        Revision claim =
+                idle && view.initialization() instanceof Initialization.InProgress(Revision at)
+                        ? at
+                        : null;
+        return d.hasLasted(BootstrapState.idle(d, claim), d.ttl())
+                        && claim != null
+                        && d.notYet(Rule.BOOTSTRAP_ABANDONED)
                 ? d.coordinate(
                         Rule.BOOTSTRAP_ABANDONED,
                         new CoordinationStep.Delete(DcsKey.INITIALIZE, Precondition.at(claim)))
@@ -118,7 +114,7 @@ final class BootstrapRules {
 
     /// Runs the phases of the bootstrap after this member has acquired the initialize key.
     Decision proceed(DecisionContext d, Situation.Bootstrapping s) {
-        return switch (d.memory.bootstrap) {
+        return switch (d.memory.bootstrap.phase()) {
             case NONE, CREATING -> interrupted(d);
             case STARTED -> started(d, s.view());
             case FINISHED -> finished(d, s.view());
@@ -128,7 +124,7 @@ final class BootstrapRules {
 
     /// The bootstrap task is not running, and no result was recorded for it.
     private static Decision interrupted(DecisionContext d) {
-        d.memory.bootstrap = Memory.Bootstrap.FAILED;
+        BootstrapState.enter(d, BootstrapState.Phase.FAILED);
         return failed(d);
     }
 
@@ -138,16 +134,14 @@ final class BootstrapRules {
             case LocalPostgres.Primary _ ->
                     d.begin(Rule.POST_BOOTSTRAP, new PostgresTask.FinishBootstrap());
             case LocalPostgres.Standby _ when source != null -> {
-                d.memory.bootstrap = Memory.Bootstrap.FINISHED;
+                BootstrapState.enter(d, BootstrapState.Phase.FINISHED);
                 yield finished(d, view);
             }
-            case LocalPostgres.Stopped _ when source != null && !d.memory.recovering -> {
-                d.memory.recovering = true;
-                yield d.begin(
-                        Rule.START_STANDBY_LEADER,
-                        new PostgresTask.StartStandby(
-                                new Upstream.Remote(source), true, d.startTimeout()));
-            }
+            case LocalPostgres.Stopped _ when source != null && !d.memory.start.recovering() ->
+                    d.begin(
+                            Rule.START_STANDBY_LEADER,
+                            new PostgresTask.StartStandby(
+                                    new Upstream.Remote(source), true, d.startTimeout()));
             case LocalPostgres.Standby standby when standby.replayPaused() -> {
                 d.because(
                         "recovery is paused at its target: set recovery_target_action to promote, or call pg_wal_replay_resume()");
@@ -198,8 +192,8 @@ final class BootstrapRules {
             return d.acquire(Rule.BOOTSTRAP_LEAD, LeaseRequest.Mode.TAKE);
         }
         if (d.granted(Rule.BOOTSTRAP_LEAD)) {
-            d.memory.bootstrap = Memory.Bootstrap.NONE;
-            d.memory.recovering = false;
+            BootstrapState.enter(d, BootstrapState.Phase.NONE);
+
             MemberRole role = d.standbyCluster() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY;
             return d.operate(Rule.BOOTSTRAPPED, new PostgresOrder.AssumeRole(role));
         }

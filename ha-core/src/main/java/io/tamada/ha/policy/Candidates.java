@@ -46,7 +46,7 @@ final class Candidates {
                 .value()
                 .members()
                 .forEach((name, url) -> peers.put(name, new Peer(name, url)));
-        ClusterView before = d.memory.lastHealthy;
+        ClusterView before = d.memory.cluster.lastHealthy();
         if (before != null) {
             addAll(peers, before.members().values());
         }
@@ -110,7 +110,8 @@ final class Candidates {
         Objection found =
                 checkLag ? eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG)) : null;
         if (found == null && !d.standbyCluster()) {
-            String branch = Problems.ofOtherBranch(d.seen, d.memory.rewind, d.memory.lastHealthy);
+            String branch =
+                    Problems.ofOtherBranch(d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
             if (branch != null) {
                 return branch;
             }

@@ -18,17 +18,17 @@ final class CommonRules {
     /// Also applies while the server is down. The next clone or start uses the new configuration,
     /// so a setting that prevents startup can be corrected.
     static @Nullable Decision configure(DecisionContext d) {
-        if (d.seen.settings().equals(d.memory.configured) || !d.notYet(Rule.CONFIGURE)) {
+        if (d.seen.settings().equals(d.memory.agent.configured()) || !d.notYet(Rule.CONFIGURE)) {
             return null;
         }
-        d.memory.configured = d.seen.settings();
+        AgentState.configured(d.memory, d.seen.settings());
         return d.operate(Rule.CONFIGURE, new PostgresOrder.Configure(d.seen.settings()));
     }
 
     /// A failure is retried in the next HA cycle.
     static @Nullable Decision configureUntilDone(DecisionContext d) {
         if (d.outcome(Rule.CONFIGURE) instanceof Outcome.OfOrder(OrderResult.Failed(String why))) {
-            d.memory.configured = null;
+            AgentState.configured(d.memory, null);
             d.because("failed to apply the configuration: " + why);
         }
         return configure(d);

@@ -112,7 +112,7 @@ final class Comparison {
     /// Whether another member was the leader before it could rewrite `/sync`, which still names
     /// this member. That leader may have acknowledged commits.
     private boolean anotherLedLast() {
-        ClusterView before = d.memory.lastHealthy;
+        ClusterView before = d.memory.cluster.lastHealthy();
         return before != null && !before.leader().isHeldBy(d.me());
     }
 

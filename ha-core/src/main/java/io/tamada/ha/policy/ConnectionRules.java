@@ -61,7 +61,7 @@ public final class ConnectionRules {
         if (detachment != null) {
             return StorageRules.stopDetached(d, detachment.problem());
         }
-        if (d.paused() || !isHung(d)) {
+        if (!d.permits(Rule.HUNG) || !isHung(d)) {
             return null;
         }
         if (d.seen.lease() != null) {

@@ -1,7 +1,6 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
@@ -17,10 +16,12 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ final class DecisionContext {
 
     DecisionContext(Observation seen) {
         this.seen = seen;
-        this.memory = seen.memory().edit();
+        this.memory = new Memory.Draft(seen.memory());
     }
 
     MemberName me() {
@@ -47,11 +48,16 @@ final class DecisionContext {
 
     /// Returns the effective tags.
     Tags tags() {
-        return memory.stream.inForce(seen.me().tags());
+        return memory.standby.stream().inForce(seen.me().tags());
     }
 
     boolean paused() {
         return seen.settings().paused();
+    }
+
+    /// Whether the rule may fire, which only a [Pause] prevents.
+    boolean permits(Rule rule) {
+        return Pause.permits(this, rule);
     }
 
     /// Returns the unfiltered DCS state, including keys that an election may ignore.
@@ -78,6 +84,16 @@ final class DecisionContext {
     /// Whether at least `ago` has elapsed since the given clock reading.
     boolean hasElapsed(long sinceNanos, Duration ago) {
         return seen.now() - sinceNanos >= ago.toNanos();
+    }
+
+    /// The same for a condition that may not hold at all.
+    boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
+        return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
+    }
+
+    /// Returns since when a condition has held, given the last result; null if it does not hold.
+    @Nullable Long since(@Nullable Long before, boolean holds) {
+        return holds ? Objects.requireNonNullElse(before, seen.now()) : null;
     }
 
     /// Records why an alternative was rejected.
@@ -110,8 +126,13 @@ final class DecisionContext {
     }
 
     Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
-        memory.graceUntilNanos = 0;
+        LeaseState.releases(this);
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
+    }
+
+    Decision fence(Rule rule, Object... details) {
+        RewindState.suspect(this);
+        return said(new Decision.Fence(rule), details);
     }
 
     Decision acquire(Rule rule, LeaseRequest.Mode mode, Object... details) {
@@ -166,25 +187,21 @@ final class DecisionContext {
                 : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
     }
 
-    /// Returns the remaining lease time; negative after expiry, null without a lease.
-    @Nullable Duration leaseLeft() {
-        HeldLease lease = seen.lease();
-        return lease == null ? null : lease.remainingAt(seen.now());
+    WriteAuthority authority() {
+        return WriteAuthority.of(seen.lease(), seen.leaseRefused(), memory.lease);
     }
 
-    /// Returns how long this member may accept writes: under its lease, by failsafe consent, or in
-    /// the grace period after its leader key disappeared. Null if it may not.
-    @Nullable Duration entitledFor() {
-        Duration lease = leaseLeft();
-        long until =
-                memory.consentUntilNanos != 0
-                        ? memory.consentUntilNanos
-                        : lease == null ? memory.graceUntilNanos : 0;
-        if (until == 0) {
-            return lease;
-        }
-        Duration consent = Duration.ofNanos(until - seen.now());
-        return lease != null && lease.compareTo(consent) > 0 ? lease : consent;
+    /// Returns how long this member may still accept writes; negative if it may not.
+    Duration entitledFor() {
+        return authority().remainingAt(seen.now());
+    }
+
+    /// Returns why a reinitialization has just failed; null if none has.
+    @Nullable String copyFailedNow() {
+        return seen.task() instanceof TaskView.Ended(PostgresTask.Reinitialize _, var result)
+                        && result instanceof TaskResult.Failed(String problem, _)
+                ? problem
+                : null;
     }
 
     /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
@@ -202,7 +219,7 @@ final class DecisionContext {
     /// Returns the start timeout: that of a restart request, or the configured one. A
     /// `primary_start_timeout` of 0 applies only to crashes, because every start takes time.
     Duration startTimeout() {
-        Duration requested = memory.startTimeout;
+        Duration requested = memory.start.timeout();
         Duration configured = seen.settings().primaryStartTimeout();
         if (requested != null) {
             return requested;

@@ -4,7 +4,6 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,23 +39,16 @@ public final class DuplicateName {
 
     /// @return null if the name belongs to this member
     static @Nullable Decision decide(DecisionContext d) {
-        if (!isTaken(d.seen)) {
-            d.memory.nameTakenNanos = null;
-            return null;
-        }
-        long since = Objects.requireNonNullElse(d.memory.nameTakenNanos, d.seen.now());
-        d.memory.nameTakenNanos = since;
-        if (d.seen.leaving()) {
+        if (!isTaken(d.seen) || d.seen.leaving()) {
             return null;
         }
         if (d.seen.postgres().mayAcceptWrites()
-                && !d.paused()
+                && d.permits(Rule.FENCE_WITHOUT_LEASE)
                 && d.notYet(Rule.FENCE_WITHOUT_LEASE)) {
-            d.memory.rewind = new RewindState.Check();
-            return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
+            return d.fence(Rule.FENCE_WITHOUT_LEASE);
         }
         // Consul may keep a dead session for twice its ttl.
-        return d.hasElapsed(since, d.ttl().multipliedBy(2).plus(d.loopWait()))
+        return d.hasLasted(d.memory.waits.nameTaken(), d.ttl().multipliedBy(2).plus(d.loopWait()))
                 ? d.said(new Decision.Exit(Rule.DUPLICATE_NAME, 1))
                 : d.holdFor(SOON, Rule.WAIT_FOR_OWN_KEY);
     }

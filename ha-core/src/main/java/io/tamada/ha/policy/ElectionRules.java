@@ -1,5 +1,6 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeMode;
@@ -43,9 +44,7 @@ final class ElectionRules {
     private static final Duration REVOKE_LIMIT = Duration.ofSeconds(1);
 
     Decision decide(DecisionContext d, Situation.Leaderless s) {
-        if (d.memory.backoffSinceNanos == null) {
-            d.memory.backoffSinceNanos = d.seen.now();
-        }
+        ElectionState.racesSince(d, d.since(d.memory.election.sinceNanos(), true));
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> primary(d, s.view());
             case LocalPostgres.Unresponsive u
@@ -63,11 +62,9 @@ final class ElectionRules {
     /// Fences a server that cannot be queried and may accept writes, now or after startup, while
     /// there is no leader.
     private static Decision notReady(DecisionContext d) {
-        if (!d.paused() && d.seen.postgres().mayAcceptWrites()) {
-            d.memory.rewind = new RewindState.Check();
-            return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
-        }
-        return d.holdFor(SOON, Rule.NOT_READY_FOR_RACE);
+        return d.permits(Rule.FENCE_WITHOUT_LEASE) && d.seen.postgres().mayAcceptWrites()
+                ? d.fence(Rule.FENCE_WITHOUT_LEASE)
+                : d.holdFor(SOON, Rule.NOT_READY_FOR_RACE);
     }
 
     // ---- running primary
@@ -75,9 +72,8 @@ final class ElectionRules {
     private static Decision primary(DecisionContext d, ClusterView view) {
         Timeline known = d.seen.postgres().timeline();
         int timeline = known == null ? 0 : known.value();
-        if (!d.paused() && timeline < view.timeline()) {
-            d.memory.rewind = new RewindState.Check();
-            return d.said(new Decision.Fence(Rule.FENCE_OLD_TIMELINE), timeline, view.timeline());
+        if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < view.timeline()) {
+            return d.fence(Rule.FENCE_OLD_TIMELINE, timeline, view.timeline());
         }
         SystemId cluster = view.systemId();
         boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
@@ -85,18 +81,17 @@ final class ElectionRules {
         Decision lease =
                 tried == null && !foreign ? Votes.forLease(d, view, Rule.RETAKE_LEASE) : null;
         if (lease != null) {
-            LeaseVerification.takes(d);
+            LeaseState.takes(d);
             return lease;
         }
-        if (d.paused()) {
+        if (!d.permits(Rule.FENCE_WITHOUT_LEASE)) {
             return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
         }
         Decision again = foreign ? null : VanishedLease.tryAgain(d);
         if (again != null) {
             return again;
         }
-        d.memory.rewind = new RewindState.Check();
-        return d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE));
+        return d.fence(Rule.FENCE_WITHOUT_LEASE);
     }
 
     // ---- standby
@@ -124,7 +119,7 @@ final class ElectionRules {
         boolean appointed = request != null && d.me().equals(request.target());
         boolean hasAll =
                 Handover.isComplete(d, view, request, standby.position())
-                        && d.memory.leaseDoubtedNanos == null
+                        && !d.memory.lease.isDoubted()
                         && !OutdatedDcs.isOutdated(d, stored)
                         && !Candidates.quorumActive(d, view);
         if (appointed && (lossAccepted || hasAll)) {
@@ -154,7 +149,7 @@ final class ElectionRules {
     private static @Nullable Decision outOfRace(
             DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
         boolean iAmAskedFor = request != null && d.me().equals(request.target());
-        if (d.seen.now() < d.memory.noRaceUntilNanos) {
+        if (d.memory.election.staysOutAt(d.seen.now())) {
             return d.holdFor(SOON, Rule.RACE_AFTER_FAILED_PROMOTE);
         }
         Decision promised = forgottenPromise(d, view);
@@ -205,12 +200,11 @@ final class ElectionRules {
     /// assumed to have been given, unless every member that could have requested it responds as a
     /// standby. In quorum failsafe mode the votes cover this case.
     private static @Nullable Decision forgottenPromise(DecisionContext d, ClusterView view) {
-        Long started = d.memory.firstTurnNanos;
+
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
                 || view.failsafe().value().isEmpty()
                 || view.failsafe().value().needsVotes()
-                || started == null
-                || d.hasElapsed(started, d.ttl())) {
+                || AgentState.hasRunForTtl(d)) {
             return null;
         }
         Collection<Peer> peers = Candidates.allKnownPeers(d, view).values();
@@ -226,15 +220,17 @@ final class ElectionRules {
     private static @Nullable Decision backoff(
             DecisionContext d, LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
         Duration backoff = d.seen.settings().primaryRaceBackoff();
-        Long since = d.memory.backoffSinceNanos;
+        Long since = d.memory.election.sinceNanos();
+        StandbyState.WalProgress wal = d.memory.standby.wal();
         if (backoff.isZero()
                 || since == null
                 || request != null
                 || d.standbyCluster()
-                || d.memory.previousPosition == null) {
+                || wal == null
+                || !wal.compared()) {
             return null;
         }
-        Long movedAt = d.memory.walMovedNanos;
+        Long movedAt = wal.movedNanos();
         boolean moved =
                 !d.hasElapsed(since, d.loopWait())
                         || (standby.isStreaming()
@@ -254,7 +250,7 @@ final class ElectionRules {
             return null;
         }
         String generation = generation(d);
-        boolean published = Objects.equals(d.memory.generation, generation);
+        boolean published = Objects.equals(d.memory.election.generation(), generation);
         boolean waitedEnough = raceLasts(d, REVOKE_LIMIT);
         if (!published || (standby.isStreaming() && !waitedEnough)) {
             boolean attached = standby.isStreaming() || !Upstream.none().equals(standby.upstream());
@@ -265,7 +261,7 @@ final class ElectionRules {
             if (standby.isStreaming() && !waitedEnough) {
                 return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
             }
-            d.memory.generation = generation;
+            ElectionState.positionIsFinal(d, generation);
             // End the cycle here, so that the position is published as final before peers request
             // it.
             return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
@@ -275,7 +271,7 @@ final class ElectionRules {
 
     /// Returns an identifier of the ended lease that is the same on all members.
     static String generation(DecisionContext d) {
-        ClusterView before = d.memory.lastHealthy;
+        ClusterView before = d.memory.cluster.lastHealthy();
         return before != null
                         && before.leader()
                                 instanceof LeaderKey.HeldBy(MemberName name, _, String session)
@@ -284,8 +280,7 @@ final class ElectionRules {
     }
 
     static boolean raceLasts(DecisionContext d, Duration atLeast) {
-        Long since = d.memory.backoffSinceNanos;
-        return since != null && d.hasElapsed(since, atLeast);
+        return d.hasLasted(d.memory.election.sinceNanos(), atLeast);
     }
 
     // ---- requested switchover or failover
@@ -393,11 +388,13 @@ final class ElectionRules {
             return question;
         }
         if (d.answerOf(target) instanceof Answered a
-                && !a.tags().noFailover()
-                && !a.watchdogFailed()) {
+                && Candidates.eligibility(d, view)
+                                .first(target, a, Set.of(Reason.NOFAILOVER, Reason.OBSTACLE))
+                        == null) {
             // A candidate that has received all WAL does not stop its receiver for a comparison.
             boolean compares =
-                    a.leaseGeneration() != null && a.leaseGeneration().equals(d.memory.generation);
+                    a.leaseGeneration() != null
+                            && a.leaseGeneration().equals(d.memory.election.generation());
             if (compares
                     && a.position().isBefore(mine)
                     && !(dueRequest(view, d) instanceof FailoverRequest.Failover)) {
@@ -443,7 +440,7 @@ final class ElectionRules {
         if (Candidates.syncActive(d, view)) {
             return view.sync().value().leader();
         }
-        ClusterView before = d.memory.lastHealthy;
+        ClusterView before = d.memory.cluster.lastHealthy();
         return before == null ? null : before.leaderName();
     }
 
@@ -486,8 +483,7 @@ final class ElectionRules {
     /// doubt.
     private static Collection<Peer> withRivals(
             DecisionContext d, Collection<Peer> listed, Set<MemberName> rivals) {
-        boolean doubted =
-                d.memory.leaseDoubtedNanos != null || OutdatedDcs.isOutdated(d, d.storedView());
+        boolean doubted = d.memory.lease.isDoubted() || OutdatedDcs.isOutdated(d, d.storedView());
         return Candidates.allKnownPeers(d, d.storedView()).values().stream()
                 .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
                 .toList();
@@ -513,17 +509,17 @@ final class ElectionRules {
         return answer instanceof Answered a
                 && a.inRecovery()
                 && a.leaseGeneration() != null
-                && !a.leaseGeneration().equals(d.memory.generation);
+                && !a.leaseGeneration().equals(d.memory.election.generation());
     }
 
     private static Decision acquire(DecisionContext d, ClusterView view) {
         if (!d.notYet(Rule.WIN_RACE)) {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
         }
-        d.memory.wonRequest = view.failover() == null ? null : view.failover().revision();
+        ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
-            LeaseVerification.trust(d);
+            LeaseState.trust(d);
         }
         return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
     }

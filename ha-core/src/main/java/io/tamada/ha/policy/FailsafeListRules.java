@@ -34,12 +34,12 @@ final class FailsafeListRules {
     /// still binding. Otherwise another member may have become the leader and obtained consent in
     /// between.
     static @Nullable Decision prove(DecisionContext d, ClusterView view) {
-        Revision asked = d.memory.listWhenAsked;
+        Revision asked = d.memory.failsafeList.listWhenAsked();
         if (asked == null) {
             return null;
         }
         Duration lasts = view.failsafe().value().promise();
-        boolean late = lasts != null && d.hasElapsed(d.memory.consentAskedNanos, lasts);
+        boolean late = lasts != null && d.hasElapsed(d.memory.lease.askedNanos(), lasts);
         if (late || !asked.equals(view.failsafe().revision())) {
             return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
         }
@@ -58,7 +58,8 @@ final class FailsafeListRules {
         if (!isInForce(d, stored) || !d.notYet(Rule.PUBLISH_FAILSAFE)) {
             return null;
         }
-        boolean certain = d.memory.listIsOurs && d.memory.listInDoubt == null;
+        boolean certain =
+                d.memory.failsafeList.listIsOurs() && d.memory.failsafeList.listInDoubt() == null;
         return certain && wanted(d, view).equals(stored) ? null : write(d, view);
     }
 

@@ -10,7 +10,6 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for when another member is the leader: accept no writes, follow the correct upstream and
@@ -21,9 +20,12 @@ final class FollowerRules {
     private static final Duration VERY_SOON = Duration.ofMillis(200);
     private static final Duration SETTLING = Duration.ofSeconds(5);
 
-    /// Fences a second primary. This takes precedence over all other follower rules.
+    /// Fences a second primary, before all other follower rules. A server that is shutting down may
+    /// still have clients that write.
     @Nullable Decision fence(DecisionContext d, Situation.Following s) {
-        return d.seen.postgres().mayAcceptWrites() && !d.paused() ? stalePrimary(d, s) : null;
+        return d.seen.postgres().mayAcceptWrites() && d.permits(Rule.FENCE_STALE_PRIMARY)
+                ? d.fence(Rule.FENCE_STALE_PRIMARY, s.leader())
+                : null;
     }
 
     @Nullable Decision follow(DecisionContext d, Situation.Following s) {
@@ -61,18 +63,11 @@ final class FollowerRules {
         return isUncompared(d, wanted) ? null : repoint(d, wanted);
     }
 
-    /// Prevents split-brain by fencing the primary without the lease. A server that is shutting
-    /// down may still have clients that write.
-    private static Decision stalePrimary(DecisionContext d, Situation.Following s) {
-        d.memory.rewind = new RewindState.Check();
-        return d.said(new Decision.Fence(Rule.FENCE_STALE_PRIMARY), s.leader());
-    }
-
     private static @Nullable Decision standby(
             DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
-        d.memory.generation = null;
-        d.memory.steppingDown = null;
-        d.memory.wonRequest = null;
+        ElectionState.positionIsFinal(d, null);
+        SteppingDown.end(d);
+        ElectionState.winsUnder(d, null);
         StarvedStandby.repair(d, s.view(), s.leader());
         Upstream wanted = d.upstream(s.view(), s.leader());
         if (d.paused() && wanted.isNone()) {
@@ -95,7 +90,7 @@ final class FollowerRules {
         }
         if (standby.replayPaused()
                 && standby.server().version() >= 140_000
-                && !d.paused()
+                && d.permits(Rule.RESUME_REPLAY)
                 && d.notYet(Rule.RESUME_REPLAY)) {
             return d.operate(Rule.RESUME_REPLAY, new PostgresOrder.ResumeReplay());
         }
@@ -122,7 +117,7 @@ final class FollowerRules {
                 Timelines.isOffLeadersBranch(s.view(), d.seen.data().lineage(), standby.position());
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
         if (newer || elsewhere || (unchecked && leader != null && leader.isPrimary())) {
-            d.memory.rewind = new RewindState.Check();
+            RewindState.suspect(d);
         }
     }
 
@@ -143,10 +138,9 @@ final class FollowerRules {
                         : wanted.isNone() ? "none" : "the remote source";
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
-            d.memory.rewind =
-                    d.memory.rewind instanceof RewindState.Needed
-                            ? d.memory.rewind
-                            : new RewindState.Check();
+            if (!(d.memory.rewind instanceof RewindState.Needed)) {
+                RewindState.suspect(d);
+            }
             return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
         }
         if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart(String why))) {
@@ -197,13 +191,10 @@ final class FollowerRules {
     /// After a change the member runs cycles more often, so that other members see the result
     /// quickly.
     private static Duration nextCycleDelay(DecisionContext d, boolean settled) {
-        if (settled) {
-            d.memory.unsettledSinceNanos = null;
-            return d.loopWait();
-        }
-        long since = Objects.requireNonNullElse(d.memory.unsettledSinceNanos, d.seen.now());
-        d.memory.unsettledSinceNanos = since;
-        return d.hasElapsed(since, SETTLING) ? SOON : VERY_SOON;
+        WaitState.settles(d, settled);
+        return settled
+                ? d.loopWait()
+                : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
     }
 
     /// Whether the standby streams on the leader's timeline, or has no upstream.

@@ -36,16 +36,16 @@ public final class HaPolicy {
         DecisionContext d = new DecisionContext(seen);
         PolicyStateUpdater.update(d);
         Situation situation = Situation.of(seen);
-        Decision decision = decide(d, situation);
+        Decision decision = Pause.enforced(d, decide(d, situation));
         if (!(decision instanceof Decision.Hold hold)) {
             return d.step(decision);
         }
         Decision routine = RoutineWork.during(d, situation, hold);
         if (routine != null) {
-            return d.step(routine);
+            return d.step(Pause.enforced(d, routine));
         }
         Waits.holds(d, hold.rule());
-        Problem lacking = Problems.ofMissingWal(seen, d.memory.clonedForWalNanos);
+        Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
             d.because("ALARM: " + lacking.text());
         }
@@ -135,7 +135,7 @@ public final class HaPolicy {
     private static Decision.Hold shortened(DecisionContext d, Decision.Hold hold) {
         Duration atMost = hold.atMost();
         Duration left = d.entitledFor();
-        if (left != null && d.seen.postgres().mayAcceptWrites()) {
+        if (!d.authority().isNone() && d.seen.postgres().mayAcceptWrites()) {
             atMost = DecisionContext.shorter(atMost, left.minus(LeaseMargins.stop(d.ttl())));
         }
         Instant planned = planned(d);
@@ -153,7 +153,7 @@ public final class HaPolicy {
         if (d.paused()) {
             return null;
         }
-        ScheduledRestart restart = d.memory.scheduledRestart;
+        ScheduledRestart restart = d.memory.requests.scheduledRestart();
         Instant first = restart == null ? null : restart.at();
         if (d.seen.lease() != null
                 && d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)

@@ -53,8 +53,7 @@ final class Handover {
                 || d.standbyCluster()) {
             return null;
         }
-        SteppingDown down = begun.stopped(d.seen.now());
-        d.memory.steppingDown = down;
+        SteppingDown down = begun.stopped(d);
         ControlData.Shutdown shutdown = d.shutdown();
         if (shutdown == null) {
             return rollBack(d, view, down, "PostgreSQL did not write its shutdown checkpoint");
@@ -95,9 +94,8 @@ final class Handover {
         if (unguarded != null) {
             return unguarded;
         }
-        d.memory.steppingDown = null;
-        d.memory.rewind = new RewindState.Unsuspected();
-        d.memory.recovering = true;
+        SteppingDown.end(d);
+        RewindState.trust(d);
         return d.begin(Rule.GO_ON_LEADING, new PostgresTask.StartPrimary(d.startTimeout()), reason);
     }
 

@@ -40,7 +40,7 @@ final class IdentityRules {
     }
 
     private static @Nullable Decision foreign(DecisionContext d, SystemId local, SystemId cluster) {
-        if (!d.paused()) {
+        if (d.permits(Rule.STOP_FOREIGN)) {
             boolean tried = d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, _);
             if (d.seen.postgres().isUp() && !tried) {
                 return d.begin(Rule.STOP_FOREIGN, STOP, local, cluster);
@@ -65,8 +65,9 @@ final class IdentityRules {
     private static @Nullable Decision unclaimed(
             DecisionContext d, ClusterView view, SystemId local, Precondition when) {
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
-        boolean found = d.memory.lastHealthy == null && !d.memory.startedWithoutStore;
-        if (standby && view.isLeaderless() && !d.paused() && found) {
+        boolean found =
+                d.memory.cluster.lastHealthy() == null && !d.memory.agent.startedWithoutStore();
+        if (standby && view.isLeaderless() && d.permits(Rule.PRIMARY_FIRST) && found) {
             return d.said(new Decision.Exit(Rule.PRIMARY_FIRST, 1));
         }
         boolean mine = d.seen.lease() != null || view.isLeaderless();
@@ -89,9 +90,9 @@ final class IdentityRules {
                 postgres instanceof LocalPostgres.Primary
                         || (postgres instanceof LocalPostgres.Stopped s
                                 && OutdatedDcs.isPrimaryData(s));
-        ClusterView last = d.memory.lastHealthy;
+        ClusterView last = d.memory.cluster.lastHealthy();
         return primary
-                && d.memory.leaseTrustedNanos == null
+                && d.memory.lease.trustedNanos() == null
                 && (last == null || last.leader().isHeldBy(d.me()))
                 && view.members().values().stream()
                         .noneMatch(m -> m.isRunning() && !m.name().equals(d.me()));

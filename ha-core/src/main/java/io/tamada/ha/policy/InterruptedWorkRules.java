@@ -33,7 +33,9 @@ final class InterruptedWorkRules {
     /// Stops the server that a previous agent started. The bootstrap race then decides whether this
     /// member resumes or clones.
     private static @Nullable Decision stopBootstrap(DecisionContext d, ClusterView view) {
-        if (!isUnfinishedBootstrap(d.seen, view) || !d.seen.postgres().isUp() || d.paused()) {
+        if (!isUnfinishedBootstrap(d.seen, view)
+                || !d.seen.postgres().isUp()
+                || !d.permits(Rule.STOP_INTERRUPTED_BOOTSTRAP)) {
             return null;
         }
         return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, IdentityRules.STOP);
@@ -45,7 +47,9 @@ final class InterruptedWorkRules {
         }
         Upstream source = Upstreams.authority(d, view, view.leaderName());
         boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
-        if (available && !d.paused() && Problems.mayCloneAfterFailure(d.seen)) {
+        if (available
+                && d.permits(Rule.CLONE_AFTER_REWIND_FAILED)
+                && Problems.mayCloneAfterFailure(d.seen)) {
             return RewindRules.reinitialize(
                     d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
         }

@@ -23,7 +23,7 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
 
     /// Returns the request when it is due, and records its result.
     static @Nullable Decision decide(DecisionContext d, ClusterView view) {
-        Heartbeat last = d.memory.heartbeat;
+        Heartbeat last = d.memory.cluster.heartbeat();
         Duration left = dueIn(d);
         if (last == null || left == null || left.isPositive()) {
             return null;
@@ -31,11 +31,12 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
         Peer leader = Candidates.members(d, view).get(last.holder());
         Decision request = leader == null ? null : d.askMissing(Rule.PROBE_LEADER, List.of(leader));
         if (request == null) {
-            d.memory.leaderProbe =
+            ClusterState.probed(
+                    d,
                     new LeaderProbe(
                             last.holder(),
                             d.seen.now(),
-                            d.answerOf(last.holder()) instanceof PeerAnswer.Silent);
+                            d.answerOf(last.holder()) instanceof PeerAnswer.Silent));
         }
         return request;
     }
@@ -48,8 +49,8 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
 
     /// Null if the leader publishes no renewals, or was probed since its last one.
     private static @Nullable Duration dueIn(DecisionContext d) {
-        Heartbeat last = d.memory.heartbeat;
-        LeaderProbe earlier = d.memory.leaderProbe;
+        Heartbeat last = d.memory.cluster.heartbeat();
+        LeaderProbe earlier = d.memory.cluster.leaderProbe();
         if (last == null || (earlier != null && earlier.endedNanos - last.firstSeenNanos() > 0)) {
             return null;
         }
@@ -61,8 +62,8 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
 
     /// Whether this peer was unreachable just before its leader key expired.
     static boolean foundUnreachable(DecisionContext d, MemberName peer) {
-        LeaderProbe probe = d.memory.leaderProbe;
-        Heartbeat last = d.memory.heartbeat;
+        LeaderProbe probe = d.memory.cluster.leaderProbe();
+        Heartbeat last = d.memory.cluster.heartbeat();
         return probe != null
                 && probe.unreachable
                 && probe.leader.equals(peer)

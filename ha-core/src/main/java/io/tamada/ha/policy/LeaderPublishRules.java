@@ -164,7 +164,7 @@ final class LeaderPublishRules {
         if (ttl == 0) {
             return Set.of();
         }
-        Map<String, Long> seen = new HashMap<>(d.memory.slotsSeen);
+        Map<String, Long> seen = new HashMap<>(d.memory.leader.slotsSeen());
         view.status().retainSlots().forEach(name -> seen.putIfAbsent(name, d.seen.now()));
         view.members().values().stream()
                 .filter(m -> !m.tags().noStream())
@@ -174,7 +174,7 @@ final class LeaderPublishRules {
                 .removeIf(name ->
                         d.seen.settings().permanentSlots().get(name)
                                 instanceof SlotDefinition.Physical);
-        d.memory.slotsSeen = Map.copyOf(seen);
+        LeaderState.retains(d, seen);
         return seen.keySet();
     }
 }

@@ -42,7 +42,9 @@ final class LeaderRules {
     @Nullable Decision decide(DecisionContext d, Situation.Leading s) {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary p ->
-                    d.standbyCluster() && !d.paused() ? demoteCluster(d) : primary(d, s, p);
+                    d.standbyCluster() && d.permits(Rule.DEMOTE_CLUSTER)
+                            ? demoteCluster(d)
+                            : primary(d, s, p);
             case LocalPostgres.Standby standby -> standby(d, s, standby);
             case LocalPostgres.Starting starting -> starting(d, s, starting);
             case LocalPostgres.Unresponsive u -> unresponsive(d, s, u);
@@ -56,7 +58,7 @@ final class LeaderRules {
 
     private @Nullable Decision primary(
             DecisionContext d, Situation.Leading s, LocalPostgres.Primary p) {
-        d.memory.steppingDown = null;
+        SteppingDown.end(d);
         Decision guard = guarded(d);
         if (guard != null) {
             return guard;
@@ -68,7 +70,7 @@ final class LeaderRules {
     /// Activates fencing before a server is promoted or started as a primary. If a watchdog is
     /// required, the server never runs as a primary without it.
     static @Nullable Decision guarded(DecisionContext d) {
-        if (d.paused()) {
+        if (!d.permits(Rule.GUARD)) {
             return d.notYet(Rule.GUARD_OFF_IN_PAUSE)
                     ? d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
                     : null;
@@ -87,14 +89,13 @@ final class LeaderRules {
 
     static Decision stepDown(
             DecisionContext d, SteppingDown.Why why, Rule rule, Object... details) {
-        d.memory.steppingDown = new SteppingDown(why, null, d.seen.now(), null);
-        d.memory.rewind = new RewindState.Check();
+        SteppingDown.begin(d, why);
         return d.begin(rule, STOP_IMMEDIATELY, details);
     }
 
     /// The cluster was reconfigured as a standby cluster.
     private static Decision demoteCluster(DecisionContext d) {
-        d.memory.rewind = new RewindState.Check();
+        RewindState.suspect(d);
         return d.begin(
                 Rule.DEMOTE_CLUSTER,
                 new PostgresTask.Stop(
@@ -115,7 +116,7 @@ final class LeaderRules {
             FailoverRequest request = ElectionRules.dueRequest(s.view(), d);
             boolean asked =
                     (request != null && d.me().equals(request.target()))
-                            || d.memory.wonRequest != null;
+                            || d.memory.election.wonRequest() != null;
             if (!asked) {
                 return d.release(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, null);
             }
@@ -125,24 +126,24 @@ final class LeaderRules {
                 TaskView.Ended(
                         PostgresTask.Promote _,
                         TaskResult.Failed(String problem, boolean retry))) {
-            if (d.memory.failedPromotions >= PROMOTIONS_MAX) {
-                d.memory.noRaceUntilNanos = d.seen.now() + d.ttl().toNanos();
+            if (d.memory.leader.failedPromotions() >= PROMOTIONS_MAX) {
+                ElectionState.staysOut(d, true);
                 return stepDown(
                         d,
                         SteppingDown.Why.FAILED_POSTGRES,
                         Rule.CANNOT_PROMOTE,
-                        d.memory.failedPromotions,
+                        d.memory.leader.failedPromotions(),
                         problem);
             }
             return retry
                     ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem)
                     : giveUp(d, s.view(), problem);
         }
-        if (d.seen.now() < d.memory.noRaceUntilNanos) {
+        if (d.memory.election.staysOutAt(d.seen.now())) {
             return giveUp(d, s.view(), "pre_promote");
         }
-        Duration left = d.leaseLeft();
-        if (left != null && left.compareTo(LeaseMargins.promotion(d.ttl())) < 0) {
+        Duration left = s.lease().remainingAt(d.seen.now());
+        if (left.compareTo(LeaseMargins.promotion(d.ttl())) < 0) {
             return d.holdFor(SOON, Rule.LEASE_TOO_SHORT_TO_PROMOTE, left.toMillis());
         }
         Decision guard = guarded(d);
@@ -156,8 +157,8 @@ final class LeaderRules {
         if (prepare != null) {
             return prepare;
         }
-        d.memory.rewind = new RewindState.Unsuspected();
-        d.memory.lastTimeline = null;
+        RewindState.trust(d);
+
         return d.begin(
                 Rule.PROMOTE,
                 new PostgresTask.Promote(
@@ -168,7 +169,9 @@ final class LeaderRules {
     /// restored.
     private static Decision giveUp(DecisionContext d, ClusterView view, String problem) {
         Decision restore =
-                d.memory.failedPromotions == 1 ? StalledPromotion.restoreSyncKey(d, view) : null;
+                d.memory.leader.failedPromotions() == 1
+                        ? StalledPromotion.restoreSyncKey(d, view)
+                        : null;
         return restore != null ? restore : d.release(Rule.PRE_PROMOTE_FAILED, null, problem);
     }
 
@@ -177,11 +180,11 @@ final class LeaderRules {
             DecisionContext d, Situation.Leading s, LocalPostgres.Standby standby) {
         StarvedStandby.repair(d, s.view(), null);
         Upstream wanted = d.upstream(s.view(), d.me());
-        if (!wanted.equals(standby.upstream()) || !d.memory.isStandbyLeader) {
+        if (!wanted.equals(standby.upstream()) || !d.memory.leader.isStandbyLeader()) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
-            d.memory.isStandbyLeader = tried instanceof Outcome.OfOrder(OrderResult.Done _);
+            LeaderState.followsSource(d, tried instanceof Outcome.OfOrder(OrderResult.Done _));
             if (tried == null) {
-                d.memory.rewind = new RewindState.Check();
+                RewindState.suspect(d);
                 return d.operate(Rule.FOLLOW_REMOTE, new PostgresOrder.Follow(wanted, true));
             }
             if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart _)) {
@@ -203,18 +206,16 @@ final class LeaderRules {
         if (storage != null) {
             return storage;
         }
-        Duration limit =
-                d.memory.startTimeout != null
-                        ? d.memory.startTimeout
-                        : d.seen.settings().primaryStartTimeout();
         // The timeout of a restart request is absolute. Otherwise only time without progress
         // counts.
+        Duration requested = d.memory.start.timeout();
         Duration left =
-                limit.minus(
-                        d.memory.startTimeout != null
-                                ? starting.elapsed()
-                                : d.stalled(starting.elapsed()));
-        if (d.paused() || left.isPositive()) {
+                requested != null
+                        ? requested.minus(starting.elapsed())
+                        : d.seen.settings()
+                                .primaryStartTimeout()
+                                .minus(d.stalled(starting.elapsed()));
+        if (!d.permits(Rule.START_TOO_SLOW) || left.isPositive()) {
             Decision request = switchover.decide(d, s.view(), s.view().status().optime());
             return request != null
                     ? request
@@ -317,13 +318,13 @@ final class LeaderRules {
 
     /// Clears the request under which this member acquired the lease, but not a newer one.
     static @Nullable Decision clearWonRequest(DecisionContext d, ClusterView view) {
-        Revision won = d.memory.wonRequest;
+        Revision won = d.memory.election.wonRequest();
         if (won == null) {
             return null;
         }
         Versioned<FailoverRequest> key = view.failover();
         if (key == null || !key.revision().equals(won)) {
-            d.memory.wonRequest = null;
+            ElectionState.winsUnder(d, null);
             return null;
         }
         return d.notYet(Rule.CLEAR_WON_REQUEST)

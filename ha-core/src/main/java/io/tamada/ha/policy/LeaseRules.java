@@ -15,7 +15,7 @@ final class LeaseRules {
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
         if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain(d)) {
-            LeaseVerification.takes(d);
+            LeaseState.takes(d);
             return regain(d, view);
         }
         return d.seen.lease() == null ? null : FailsafeListRules.prove(d, view);
@@ -36,8 +36,7 @@ final class LeaseRules {
     /// The key has this member's name from before an agent restart, or from a lease that has
     /// expired locally. It is left to expire while the member steps down.
     private static boolean mayRegain(DecisionContext d) {
-        return d.memory.steppingDown == null
-                && d.seen.memory().bootstrap() == Memory.Bootstrap.NONE;
+        return d.memory.steppingDown == null && !d.seen.memory().bootstrap().isRunning();
     }
 
     private static String holder(ClusterView view) {

@@ -21,38 +21,9 @@ final class LeaseVerification {
 
     private LeaseVerification() {}
 
-    /// Tracks whether this member has been the leader without interruption.
-    static void remember(DecisionContext d, ClusterView view) {
-        Memory.Draft m = d.memory;
-        boolean leads =
-                d.seen.lease() != null || d.seen.postgres() instanceof LocalPostgres.Primary;
-        if (d.anotherLeads(view)) {
-            m.leaseTrustedNanos = null;
-            m.leaseDoubtedNanos = null;
-        } else if (m.leaseDoubtedNanos == null
-                && (d.seen.lease() != null || (leads && m.leaseTrustedNanos != null))) {
-            m.leaseTrustedNanos = d.seen.now();
-        }
-    }
-
-    /// Records that this member is about to acquire the key without an election.
-    static void takes(DecisionContext d) {
-        Long trusted = d.memory.leaseTrustedNanos;
-        if (trusted == null || d.hasElapsed(trusted, d.ttl())) {
-            d.memory.leaseTrustedNanos = null;
-            d.memory.leaseDoubtedNanos = d.seen.now();
-        }
-    }
-
-    /// Records that the lease has been verified against the other members.
-    static void trust(DecisionContext d) {
-        d.memory.leaseTrustedNanos = d.seen.now();
-        d.memory.leaseDoubtedNanos = null;
-    }
-
     /// @return null if the lease may be used
     static @Nullable Decision decide(DecisionContext d, ClusterView view) {
-        Long since = d.memory.leaseDoubtedNanos;
+        Long since = d.memory.lease.doubtedNanos();
         if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
             return null;
         }
@@ -61,8 +32,8 @@ final class LeaseVerification {
                 postgres.mayAcceptWrites()
                         || (postgres instanceof LocalPostgres.Stopped s
                                 && OutdatedDcs.isPrimaryData(s));
-        if (d.standbyCluster() || d.paused()) {
-            trust(d);
+        if (d.standbyCluster() || !d.permits(Rule.SUPERSEDED)) {
+            LeaseState.trust(d);
             return null;
         }
         if (!primary) {
@@ -92,7 +63,7 @@ final class LeaseVerification {
         if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
         }
-        trust(d);
+        LeaseState.trust(d);
         return null;
     }
 

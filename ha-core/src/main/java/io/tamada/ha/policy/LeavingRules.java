@@ -12,7 +12,7 @@ final class LeavingRules {
     private static final Duration VERY_SOON = Duration.ofMillis(100);
 
     Decision decide(DecisionContext d, Situation.Leaving s) {
-        if (d.paused()) {
+        if (!d.permits(Rule.LEAVE_STOPS)) {
             return leaveRunning(d);
         }
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
@@ -55,8 +55,7 @@ final class LeavingRules {
         }
         boolean leads = d.seen.lease() != null;
         if (leads) {
-            d.memory.steppingDown =
-                    new SteppingDown(SteppingDown.Why.SHUTDOWN, null, d.seen.now(), null);
+            SteppingDown.begin(d, SteppingDown.Why.SHUTDOWN);
         }
         PostgresTask task =
                 new PostgresTask.Stop(

@@ -20,7 +20,7 @@ final class LeftoverKeys {
             return null;
         }
         DcsKey key = first(view);
-        d.memory.dcs = d.memory.dcs.seeing(ClusterView.EMPTY);
+        ClusterState.forgetKeys(d);
         return key == null
                 ? null
                 : d.coordinate(

@@ -47,7 +47,7 @@ final class LivePeers {
                     .filter(name -> rivals.contains(name) && !hasShownAllWal(d, name))
                     .forEach(awaited::add);
         }
-        boolean safe = Candidates.syncActive(d, view) && d.memory.leaseDoubtedNanos == null;
+        boolean safe = Candidates.syncActive(d, view) && !d.memory.lease.isDoubted();
         if (!safe && !ElectionRules.raceLasts(d, limit(d))) {
             unanswered(d, view, peers)
                     .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())

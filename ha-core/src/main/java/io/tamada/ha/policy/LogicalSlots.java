@@ -36,11 +36,11 @@ final class LogicalSlots {
             return null;
         }
         Set<String> missing = missing(d, view, standby);
-        if (missing.isEmpty()) {
+        if (missing.isEmpty() || !d.permits(Rule.COPY_LOGICAL_SLOTS)) {
             return null;
         }
         SlotCopy attempt = attempt(d, missing, standby.server().postmasterStart());
-        SlotCopy last = d.memory.slotCopy;
+        SlotCopy last = d.memory.standby.slotCopy();
         if (last != null && !d.hasElapsed(last.atNanos(), pause(d, attempt))) {
             d.because(
                     "logical slots "
@@ -48,7 +48,7 @@ final class LogicalSlots {
                             + " are missing; the next attempt to copy them is not due yet");
             return null;
         }
-        d.memory.slotCopy = attempt;
+        StandbyState.copiesSlots(d, attempt);
         return d.begin(
                 Rule.COPY_LOGICAL_SLOTS,
                 new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing),
@@ -58,7 +58,7 @@ final class LogicalSlots {
 
     private static SlotCopy attempt(
             DecisionContext d, Set<String> missing, Instant postmasterStart) {
-        SlotCopy last = d.memory.slotCopy;
+        SlotCopy last = d.memory.standby.slotCopy();
         if (last == null || d.hasElapsed(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
             return new SlotCopy(missing, d.seen.now(), postmasterStart, 0);
         }

@@ -25,7 +25,9 @@ final class MissingWalRules {
     /// @return null if the data is kept
     static @Nullable Decision decide(DecisionContext d, ClusterView view, MemberName leader) {
         MissingWal missing = d.seen.missingWal();
-        if (missing == null || d.paused() || !mayClone(d.seen, d.memory.clonedForWalNanos)) {
+        if (missing == null
+                || !d.permits(Rule.CLONE_FOR_MISSING_WAL)
+                || !mayClone(d.seen, d.memory.standby.clonedForWalNanos())) {
             return null;
         }
         Decision comparison = compared(d, view, leader);
@@ -37,12 +39,12 @@ final class MissingWalRules {
             d.because("postponing reinitialization: " + obstacle);
             return null;
         }
-        String refusal = PolicyStateUpdater.copyFailedNow(d);
+        String refusal = d.copyFailedNow();
         if (refusal != null) {
             d.because("postponing reinitialization: " + refusal);
             return null;
         }
-        d.memory.clonedForWalNanos = d.seen.now();
+        StandbyState.clonesForWal(d, d.seen.now());
         return d.begin(
                 Rule.CLONE_FOR_MISSING_WAL,
                 new PostgresTask.Reinitialize(Upstreams.cloneSource(d, view, leader), false),
@@ -62,7 +64,7 @@ final class MissingWalRules {
     private static @Nullable Decision compared(
             DecisionContext d, ClusterView view, MemberName leader) {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
-            d.memory.rewind = new RewindState.Check();
+            RewindState.suspect(d);
         }
         return d.memory.rewind.isPending() ? RewindRules.decide(d, view, leader) : null;
     }

@@ -24,7 +24,7 @@ public final class Obstacles {
         if (seen.lease() == null && ConnectionRules.refusesClients(seen)) {
             found.add(PromotionObstacle.UNRESPONSIVE);
         }
-        if (seen.lease() == null && seen.now() < memory.noRaceUntilNanos()) {
+        if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {
             found.add(PromotionObstacle.BACKOFF);
         }
         return found;

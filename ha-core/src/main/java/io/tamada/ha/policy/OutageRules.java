@@ -30,18 +30,16 @@ final class OutageRules {
                                 instanceof TaskView.Running(PostgresTask.StartPrimary _, _, _)
                         || d.seen.task() instanceof TaskView.Running(PostgresTask.Promote _, _, _);
         if (!writable) {
-            // Consent applied to a primary, which is no longer running.
-            d.memory.consentUntilNanos = 0;
-            d.memory.graceUntilNanos = 0;
+            LeaseState.primaryIsGone(d);
         }
-        if (d.paused() || !writable) {
-            Decision readOnly = d.paused() ? null : serveReads(d);
+        if (!d.permits(Rule.STOP_BEFORE_EDGE) || !writable) {
+            Decision readOnly = d.permits(Rule.START_READ_ONLY) ? serveReads(d) : null;
             return readOnly != null ? readOnly : quiet(d, s);
         }
-        if (d.memory.bootstrap != Memory.Bootstrap.NONE) {
+        if (d.memory.bootstrap.isRunning()) {
             return d.holdFor(SOON, Rule.STORE_SILENT_DURING_BOOTSTRAP, s.problem());
         }
-        Duration left = left(d);
+        Duration left = d.entitledFor();
         Decision consent = consent(d, s);
         if (consent != null) {
             return consent;
@@ -49,12 +47,6 @@ final class OutageRules {
         return left.compareTo(LeaseMargins.stop(d.ttl())) > 0
                 ? d.holdFor(SOON, Rule.STORE_SILENT_LEASE_LASTS, left.toSeconds(), s.problem())
                 : stop(d, left, s);
-    }
-
-    /// Returns the remaining time of the lease or of failsafe consent.
-    private static Duration left(DecisionContext d) {
-        Duration left = d.entitledFor();
-        return left == null ? Duration.ofDays(-1) : left;
     }
 
     private static Decision quiet(DecisionContext d, Situation.StoreSilent s) {
@@ -67,23 +59,18 @@ final class OutageRules {
     /// ttl after agent startup, because the DCS may only be late, and a leader that waits for it
     /// remains primary.
     private static @Nullable Decision serveReads(DecisionContext d) {
-        if (d.seen.postgres() instanceof LocalPostgres.Standby
-                && d.memory.steppingDown != null
-                && d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT) {
-            d.memory.steppingDown = null;
+        if (d.seen.postgres() instanceof LocalPostgres.Standby && stopsForOutage(d)) {
+            SteppingDown.end(d);
         }
-        Long started = d.memory.firstTurnNanos;
         boolean due =
-                d.memory.steppingDown != null
-                        ? d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT
-                        : started != null && d.hasElapsed(started, d.ttl());
+                d.memory.steppingDown != null ? stopsForOutage(d) : AgentState.hasRunForTtl(d);
         return d.seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && !stopped.backupLabel()
                         && d.seen.data().interrupted() == DataFacts.Interrupted.NOTHING
                         && !d.memory.rewind.isForGood()
                         && d.seen.lease() == null
                         && due
-                        && d.memory.bootstrap == Memory.Bootstrap.NONE
+                        && !d.memory.bootstrap.isRunning()
                         && !(d.seen.task() instanceof TaskView.Running)
                 ? startAgain(d, stopped)
                 : null;
@@ -94,7 +81,7 @@ final class OutageRules {
                 && !result.succeeded()) {
             return d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(stopped.lastFailure()));
         }
-        d.memory.startedWithoutStore = true;
+        AgentState.startsWithoutDcs(d);
         return d.begin(
                 Rule.START_READ_ONLY,
                 new PostgresTask.StartStandby(Upstream.none(), false, d.startTimeout()));
@@ -107,54 +94,51 @@ final class OutageRules {
     /// does not cover a promotion, because the peers consider this member a standby. A stop in
     /// progress is not cancelled.
     private static boolean mayAsk(DecisionContext d, ClusterView last) {
-        Duration left = d.entitledFor();
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
-                && (d.seen.lease() != null || d.memory.consentUntilNanos != 0)
+                && (d.seen.lease() != null || d.memory.lease.consentUntilNanos() != 0)
                 && !(d.seen.postgres() instanceof LocalPostgres.Standby)
                 && !stopsForOutage(d)
-                && left != null
-                && left.isPositive();
+                && d.entitledFor().isPositive();
     }
 
     private static boolean stopsForOutage(DecisionContext d) {
-        return d.memory.steppingDown != null
-                && d.memory.steppingDown.why() == SteppingDown.Why.STORE_SILENT;
+        return SteppingDown.is(d, SteppingDown.Why.STORE_SILENT);
     }
 
     /// Requests consent from the first failed DCS call on, which leaves time to stop if the peers
     /// refuse.
     private static @Nullable Decision consent(DecisionContext d, Situation.StoreSilent s) {
-        ClusterView last = d.memory.lastHealthy;
+        ClusterView last = d.memory.cluster.lastHealthy();
         if (d.seen.settings().failsafe() == FailsafeMode.OFF || last == null || !mayAsk(d, last)) {
             return null;
         }
         FailsafeList known = last.failsafe().value();
-        if (!known.includes(d.me()) || !d.memory.listIsOurs) {
+        if (!known.includes(d.me()) || !d.memory.failsafeList.listIsOurs()) {
             d.because(
                     "failsafe mode: this member is not in the failsafe list, or the list is not confirmed");
             return null;
         }
         // While another list may have replaced the known one, all members of both must consent.
-        FailsafeList doubted = d.memory.listInDoubt;
+        FailsafeList doubted = d.memory.failsafeList.listInDoubt();
         FailsafeList list = doubted == null ? known : known.or(doubted);
         boolean majority = doubted == null && known.needsVotes();
         Duration lasts =
                 list.promise() == null ? d.ttl() : DecisionContext.shorter(d.ttl(), list.promise());
         Set<Peer> others = others(d, list);
         if (!others.isEmpty() && d.seen.evidence().consents() == null) {
-            d.memory.consentAskedNanos = d.seen.now();
+            LeaseState.asks(d);
             return d.said(
                     new Decision.AskConsent(Rule.ASK_CONSENT, others, lasts, majority),
                     Decision.namesOf(others));
         }
         if (others.isEmpty()) {
-            d.memory.consentAskedNanos = d.seen.now();
+            LeaseState.asks(d);
         }
         if (!isConsentedTo(d, list, lasts, majority)) {
             return null;
         }
-        d.memory.consentUntilNanos = d.memory.consentAskedNanos + lasts.toNanos();
+        LeaseState.consented(d, lasts);
         return d.holdFor(
                 DecisionContext.shorter(d.loopWait(), d.ttl().dividedBy(4)),
                 Rule.LEADS_BY_CONSENT,
@@ -171,7 +155,7 @@ final class OutageRules {
     /// Late responses are ignored, because a conflicting vote may have expired in the meantime.
     private static boolean isConsentedTo(
             DecisionContext d, FailsafeList list, Duration lasts, boolean majority) {
-        if (d.hasElapsed(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
+        if (d.hasElapsed(d.memory.lease.askedNanos(), lasts.dividedBy(2))) {
             d.because("failsafe mode: the responses arrived too late");
             return false;
         }
@@ -191,17 +175,16 @@ final class OutageRules {
     // ---- stopping
 
     private static Decision stop(DecisionContext d, Duration left, Situation.StoreSilent s) {
-        d.memory.rewind = new RewindState.Check();
+        RewindState.suspect(d);
         if (d.memory.steppingDown == null) {
-            d.memory.steppingDown =
-                    new SteppingDown(SteppingDown.Why.STORE_SILENT, null, d.seen.now(), null);
+            SteppingDown.begin(d, SteppingDown.Why.STORE_SILENT);
         }
         boolean stopping =
                 d.seen.task() instanceof TaskView.Running(PostgresTask.Stop _, _, _)
                         || d.seen.postgres() instanceof LocalPostgres.Stopping;
         if (left.compareTo(LeaseMargins.GUARD) <= 0
                 || (d.seen.task() instanceof TaskView.Running && !stopping)) {
-            return d.said(new Decision.Fence(Rule.FENCE_AT_EDGE), s.problem());
+            return d.fence(Rule.FENCE_AT_EDGE, s.problem());
         }
         if (stopping) {
             Duration untilGuard = left.minus(LeaseMargins.GUARD);

@@ -27,10 +27,10 @@ final class OutdatedDcs {
 
     private OutdatedDcs() {}
 
-    /// Records the state in this view and probe. Must be called before `lastHealthy` is updated.
-    static void remember(DecisionContext d, ClusterView view) {
-        DcsMemory known = d.memory.dcs;
-        ClusterView before = d.memory.lastHealthy;
+    /// Returns what is known after this view and probe.
+    static DcsMemory remembered(DecisionContext d, ClusterView view) {
+        DcsMemory known = d.memory.cluster.dcs();
+        ClusterView before = d.memory.cluster.lastHealthy();
         Lsn optime = view.status().optime();
         boolean leaderPublishes =
                 before != null && !view.isLeaderless() && optime.isAfter(before.status().optime());
@@ -39,14 +39,13 @@ final class OutdatedDcs {
                 || view.timeline() > known.timeline()) {
             known = known.seeing(view);
         }
-        d.memory.dcs =
-                switch (d.seen.postgres()) {
-                    case LocalPostgres.Primary p -> known.leading(p.server().timeline());
-                    case LocalPostgres.Stopped s when isPrimaryData(s) ->
-                            known.leading(Objects.requireNonNull(s.control()).latestTimeline());
-                    case LocalPostgres.Stopped s when s.backupLabel() -> known.leading(null);
-                    default -> known;
-                };
+        return switch (d.seen.postgres()) {
+            case LocalPostgres.Primary p -> known.leading(p.server().timeline());
+            case LocalPostgres.Stopped s when isPrimaryData(s) ->
+                    known.leading(Objects.requireNonNull(s.control()).latestTimeline());
+            case LocalPostgres.Stopped s when s.backupLabel() -> known.leading(null);
+            default -> known;
+        };
     }
 
     /// Whether the last server on this data was a primary, and none has recovered on it since.
@@ -84,7 +83,7 @@ final class OutdatedDcs {
 
     /// Whether the published position has moved backwards and `/sync` has changed with it.
     private static boolean hasGoneBack(DecisionContext d, ClusterView view) {
-        DcsMemory known = d.memory.dcs;
+        DcsMemory known = d.memory.cluster.dcs();
         return view.status().optime().isBefore(known.optime())
                 && !view.sync().value().equals(known.sync());
     }
@@ -106,7 +105,7 @@ final class OutdatedDcs {
     ///
     /// @return the members that have not reported their final WAL position
     static Set<MemberName> unheard(DecisionContext d, ClusterView view, @Nullable Timeline mine) {
-        DcsMemory known = d.memory.dcs;
+        DcsMemory known = d.memory.cluster.dcs();
         boolean promised =
                 d.seen.settings().replication().isSynchronous()
                         && (view.sync().value().isActive() || known.sync().isActive());

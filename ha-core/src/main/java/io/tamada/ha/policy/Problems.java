@@ -47,8 +47,8 @@ public final class Problems {
                                 : seen.lease() == null ? of(seen, memory.rewind()) : null,
                         ofServer(seen),
                         LostSlots.problem(seen),
-                        ApplicationNameConflicts.problem(seen, memory.senders()),
-                        ofMissingWal(seen, memory.clonedForWalNanos()))
+                        ApplicationNameConflicts.problem(seen, memory.replication().senders()),
+                        ofMissingWal(seen, memory.standby().clonedForWalNanos()))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -100,7 +100,7 @@ public final class Problems {
     /// @param memory the state left by the last HA cycle
     /// @return null if no such divergence is known
     public static @Nullable String ofOtherBranch(Observation seen, Memory memory) {
-        return ofOtherBranch(seen, memory.rewind(), memory.lastHealthy());
+        return ofOtherBranch(seen, memory.rewind(), memory.cluster().lastHealthy());
     }
 
     static @Nullable String ofOtherBranch(

@@ -52,13 +52,11 @@ final class RecoveryRules {
             Decision leaving = steppingDown(d, s, down);
             return leaving != null ? leaving : following(d, s);
         }
-        d.memory.steppingDown = null;
+        SteppingDown.end(d);
         if (d.seen.lease() != null && d.notYet(Rule.RELEASE_DOWN_IN_PAUSE)) {
             return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.published());
         }
-        boolean rewinding =
-                d.memory.rewind instanceof RewindState.Rewound || d.memory.rewind.isPending();
-        if (rewinding && s.view().leaderName() != null) {
+        if (d.permits(Rule.START_STANDBY) && s.view().leaderName() != null) {
             Decision failed = afterFailedStart(d, s);
             return failed != null ? failed : following(d, s);
         }
@@ -72,9 +70,9 @@ final class RecoveryRules {
             DecisionContext d, Situation.Down s, SteppingDown down) {
         if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
             if (StalledPromotion.hasEndedRecovery(s.postgres())) {
-                d.memory.steppingDown = null;
-                d.memory.syncBeforeClaim = null;
-                d.memory.noRaceUntilNanos = 0;
+                SteppingDown.end(d);
+                LeaderState.replacesSyncKey(d, null);
+                ElectionState.staysOut(d, false);
                 return null;
             }
             Decision restore = StalledPromotion.restoreSyncKey(d, s.view());
@@ -87,16 +85,15 @@ final class RecoveryRules {
             return unverified;
         }
         if (d.seen.lease() != null && d.notYet(Rule.RELEASE_STEPPING_DOWN)) {
-            d.memory.steppingDown = down.released(d.seen.now());
-            return d.release(Rule.RELEASE_STEPPING_DOWN, d.published());
+            return SteppingDown.release(d, Rule.RELEASE_STEPPING_DOWN, d.published());
         }
-        d.memory.rewind = new RewindState.Check();
+        RewindState.suspect(d);
         long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
         MemberName leader = s.view().leaderName();
         if ((leader == null || leader.equals(d.me())) && !d.hasElapsed(since, SUCCESSION)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
-        d.memory.steppingDown = null;
+        SteppingDown.end(d);
         return null;
     }
 
@@ -106,20 +103,19 @@ final class RecoveryRules {
         boolean justFailed =
                 d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)
                         && !result.succeeded()
-                        && (task instanceof PostgresTask.StartPrimary
-                                || task instanceof PostgresTask.StartStandby
-                                || task instanceof PostgresTask.Restart
+                        && (StartState.isStart(task)
                                 || task instanceof PostgresTask.CrashRecovery
                                 || task instanceof PostgresTask.Rewind);
-        if (!justFailed && !(d.memory.recovering && s.postgres().lastFailure() != null)) {
+        if (!justFailed && !(d.memory.start.recovering() && s.postgres().lastFailure() != null)) {
             return again(d, s);
         }
-        d.memory.recovering = false;
-        if (d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START)) {
-            d.memory.rewind = new RewindState.Check();
+        boolean releases = d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START);
+        StartState.failureHandled(d, !releases);
+        if (releases) {
+            RewindState.suspect(d);
             return d.release(Rule.RELEASE_CANNOT_START, d.published());
         }
-        d.memory.startFailedNanos = d.seen.now();
+
         return d.holdFor(
                 RETRY,
                 Rule.START_FAILED,
@@ -131,7 +127,7 @@ final class RecoveryRules {
     /// Delays the retry of a failed start, whatever woke the loop. The delay is longer after a
     /// failed rewind, whose data may never start.
     private static @Nullable Decision again(DecisionContext d, Situation.Down s) {
-        Long failed = d.memory.startFailedNanos;
+        Long failed = d.memory.start.failedNanos();
         Duration pause = d.memory.rewind instanceof RewindState.Failed ? d.loopWait() : RETRY;
         return failed == null || d.hasElapsed(failed, pause)
                 ? null
@@ -160,7 +156,6 @@ final class RecoveryRules {
             if (unguarded != null) {
                 return unguarded;
             }
-            d.memory.recovering = true;
             return d.begin(
                     Rule.START_CRASHED_PRIMARY, new PostgresTask.StartPrimary(d.startTimeout()));
         }
@@ -169,14 +164,12 @@ final class RecoveryRules {
             if (repair != null) {
                 return repair;
             }
-            d.memory.recovering = true;
             Upstream remote = d.upstream(s.view(), null);
             return d.begin(
                     Rule.START_STANDBY_LEADER,
                     new PostgresTask.StartStandby(remote, true, d.startTimeout()));
         }
-        d.memory.recovering = true;
-        d.memory.rewind = new RewindState.Unsuspected();
+        RewindState.trust(d);
         return d.begin(
                 Rule.START_TO_PROMOTE,
                 new PostgresTask.StartStandby(Upstream.none(), false, d.startTimeout()));
@@ -188,13 +181,11 @@ final class RecoveryRules {
         return switch (SuccessionRules.ask(d, view, null, null, false, last, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
-                d.memory.steppingDown =
-                        new SteppingDown(
-                                SteppingDown.Why.FAILED_POSTGRES, null, d.seen.now(), d.seen.now());
+                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 // Single-user recovery would write past the fork point and force a rewind. Skip it,
                 // unless a standby could replay the new timeline from an archive over these pages.
-                d.memory.crashRecoveryTried = !d.seen.data().readsArchive();
-                yield d.release(Rule.RELEASE_CRASHED, null);
+                StartState.skipsCrashRecovery(d, !d.seen.data().readsArchive());
+                yield SteppingDown.release(d, Rule.RELEASE_CRASHED, null);
             }
             case SuccessionRules.Answer.No(String reason) -> {
                 d.because("no immediate failover: " + reason);
@@ -212,7 +203,6 @@ final class RecoveryRules {
         if (repair != null) {
             return repair;
         }
-        d.memory.recovering = true;
         // If the data could not be compared, start without an upstream and compare it when it runs.
         Upstream wanted = d.upstream(view, leader);
         Upstream upstream = FollowerRules.isUncompared(d, wanted) ? Upstream.none() : wanted;
@@ -229,13 +219,13 @@ final class RecoveryRules {
     private static @Nullable Decision repair(
             DecisionContext d, Situation.Down s, @Nullable MemberName leader) {
         if (needsCrashRecovery(d, s, s.postgres().control())) {
-            d.memory.crashRecoveryTried = true;
+            StartState.skipsCrashRecovery(d, true);
             return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
         }
         if (!d.memory.rewind.wasExecuted()
                 && !(d.memory.rewind instanceof RewindState.Needed)
                 && !s.postgres().backupLabel()) {
-            d.memory.rewind = new RewindState.Check();
+            RewindState.suspect(d);
         }
         return RewindRules.decide(d, s.view(), leader);
     }
@@ -243,7 +233,7 @@ final class RecoveryRules {
     /// A crashed primary must be consistent before it can be compared and rewound.
     private static boolean needsCrashRecovery(
             DecisionContext d, Situation.Down s, @Nullable ControlData control) {
-        if (control == null || d.memory.crashRecoveryTried || s.postgres().backupLabel()) {
+        if (control == null || d.memory.start.crashRecoveryTried() || s.postgres().backupLabel()) {
             return false;
         }
         boolean unclean =

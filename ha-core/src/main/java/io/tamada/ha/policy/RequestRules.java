@@ -30,7 +30,7 @@ final class RequestRules {
         Decision planned = scheduledRestart(d, view);
         if (planned == null) {
             // No stop is pending any more, so this standby may be synchronous again.
-            d.memory.syncDutyReleasedAtNanos = null;
+            RequestState.releasesSyncDuty(d, false);
         }
         return planned;
     }
@@ -91,8 +91,7 @@ final class RequestRules {
     }
 
     private static Decision begin(DecisionContext d, RestartFilter filter, @Nullable Long id) {
-        d.memory.startTimeout = filter.timeout();
-        d.memory.recovering = true;
+        StartState.requested(d, filter.timeout());
         PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
         return d.said(new Decision.Begin(Rule.RESTART, restart, id));
     }
@@ -134,35 +133,36 @@ final class RequestRules {
         if (d.paused()) {
             return refuse(d, id, Reason.PAUSED, "Can't schedule restart in the paused state");
         }
-        if (d.memory.scheduledRestart != null) {
+        if (d.memory.requests.scheduledRestart() != null) {
             return refuse(d, id, Reason.ALREADY_SCHEDULED, "Another restart is already scheduled");
         }
         LocalPostgres.Server server = d.seen.postgres().running();
-        d.memory.scheduledRestart =
+        RequestState.schedule(
+                d,
                 new ScheduledRestart(
                         schedule.filter(),
                         schedule.at(),
-                        server == null ? null : server.postmasterStart());
+                        server == null ? null : server.postmasterStart()));
         return done(d, id);
     }
 
     private static Decision cancelSchedule(DecisionContext d, long id) {
-        if (d.memory.scheduledRestart == null) {
+        if (d.memory.requests.scheduledRestart() == null) {
             return refuse(d, id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
         }
-        d.memory.scheduledRestart = null;
+        RequestState.schedule(d, null);
         return done(d, id);
     }
 
     private @Nullable Decision scheduledRestart(DecisionContext d, ClusterView view) {
-        ScheduledRestart planned = d.memory.scheduledRestart;
+        ScheduledRestart planned = d.memory.requests.scheduledRestart();
         LocalPostgres.Server server = d.seen.postgres().running();
         if (planned == null || d.paused() || server == null) {
             return null;
         }
         if (!server.postmasterStart().equals(planned.postmasterStart())) {
             d.because("cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
-            d.memory.scheduledRestart = null;
+            RequestState.schedule(d, null);
             return null;
         }
         Duration late = Duration.between(planned.at(), d.seen.wall());
@@ -170,20 +170,20 @@ final class RequestRules {
             return null;
         }
         // A restart that is waiting for removal from the synchronous standbys started on time.
-        boolean begun = d.memory.syncDutyReleasedAtNanos != null;
+        boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
         if (!begun && late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0) {
             d.because(
                     "discarded the scheduled restart: its time "
                             + planned.at()
                             + " is too far in the past");
-            d.memory.scheduledRestart = null;
+            RequestState.schedule(d, null);
             return null;
         }
         Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
         if (duty != null) {
             return duty;
         }
-        d.memory.scheduledRestart = null;
+        RequestState.schedule(d, null);
         return matches(d, server, planned.filter()) ? begin(d, planned.filter(), null) : null;
     }
 

@@ -55,16 +55,17 @@ final class RewindRules {
         if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
             // The source cluster is known only by its archive, so there is no server to compare
             // with or wait for.
-            d.memory.rewind = new RewindState.Unsuspected();
+            RewindState.trust(d);
             return null;
         }
         if (!canAnswer(view, source)) {
             return waitForLeader(d);
         }
         if (Timelines.conflictsWithLeader(d.seen)) {
-            d.memory.rewind =
+            RewindState.found(
+                    d,
                     new RewindState.Needed(
-                            "the same timeline number comes from different promotions", false);
+                            "the same timeline number comes from different promotions", false));
             return null;
         }
         if (!source.equals(d.seen.evidence().compared())) {
@@ -72,13 +73,14 @@ final class RewindRules {
         }
         return switch (d.seen.evidence().divergence()) {
             case Divergence.None _ -> {
-                d.memory.rewind = new RewindState.NotNeeded();
+                RewindState.found(d, new RewindState.NotNeeded());
                 yield null;
             }
             case Divergence.Diverged(String reason, boolean rewindable) -> {
-                d.memory.rewind =
+                RewindState.found(
+                        d,
                         new RewindState.Needed(
-                                reason, rewindable && !Problems.isOnLaterTimeline(d.seen));
+                                reason, rewindable && !Problems.isOnLaterTimeline(d.seen)));
                 yield null;
             }
             case Divergence.Undecided(String problem) -> undecided(d, problem);
@@ -98,11 +100,11 @@ final class RewindRules {
     private static @Nullable Decision waitForLeader(DecisionContext d) {
         String problem = "the leader is not running as a primary yet";
         d.because("cannot determine whether the data has diverged: " + problem);
-        Long since = d.memory.waitingSinceNanos;
-        return d.seen.postgres().isUp() || (since != null && d.hasElapsed(since, PROMOTION))
+        Long since = d.memory.waits.waiting();
+        return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION)
                 ? null
                 : d.holdFor(
-                        since == null || !d.hasElapsed(since, USUAL_PROMOTION) ? VERY_SOON : SOON,
+                        d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON,
                         Rule.DIVERGENCE_UNKNOWN,
                         problem);
     }
@@ -170,7 +172,7 @@ final class RewindRules {
 
     /// If the source has just refused a copy, the retry waits for a later HA cycle.
     static Decision reinitialize(DecisionContext d, Rule rule, Upstream source, String reason) {
-        String refusal = PolicyStateUpdater.copyFailedNow(d);
+        String refusal = d.copyFailedNow();
         return refusal == null
                 ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
                 : d.hold(Rule.CLONE_FAILED, refusal);

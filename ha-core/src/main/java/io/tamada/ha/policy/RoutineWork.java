@@ -59,23 +59,23 @@ final class RoutineWork {
     /// Just after startup the DCS may only be late, and its configuration may be newer than the
     /// local copy.
     private static boolean hasSettings(DecisionContext d) {
-        Long started = d.memory.firstTurnNanos;
+
         return d.seen.store() instanceof StoreAnswer.Seen
-                || d.memory.lastHealthy != null
-                || (started != null && d.hasElapsed(started, d.ttl()));
+                || d.memory.cluster.lastHealthy() != null
+                || AgentState.hasRunForTtl(d);
     }
 
     private static boolean hasTime(DecisionContext d, Decision.Hold hold) {
-        Duration left = d.entitledFor();
+
         return !d.seen.postgres().mayAcceptWrites()
-                || d.paused()
+                || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
-                || (left != null && left.compareTo(LeaseMargins.stop(d.ttl()).plus(ORDER)) > 0);
+                || d.entitledFor().compareTo(LeaseMargins.stop(d.ttl()).plus(ORDER)) > 0;
     }
 
     private static @Nullable Decision withoutDcs(DecisionContext d) {
         Decision configure = CommonRules.configureUntilDone(d);
-        ClusterView last = d.memory.lastHealthy;
+        ClusterView last = d.memory.cluster.lastHealthy();
         if (configure != null || last == null) {
             return configure;
         }

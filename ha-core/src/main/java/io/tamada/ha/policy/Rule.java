@@ -109,6 +109,9 @@ public enum Rule {
 
     // ---- PostgreSQL is down
     DOWN_IN_PAUSE(Topic.POSTGRESQL_IS_DOWN, "PostgreSQL is not running"),
+    WAIT_FOR_RESUME(
+            Topic.POSTGRESQL_IS_DOWN,
+            "waiting for the end of maintenance mode, which does not permit %s"),
     RELEASE_DOWN_IN_PAUSE(
             Topic.POSTGRESQL_IS_DOWN, "removed leader lock because postgres is not running"),
     RELEASE_STEPPING_DOWN(

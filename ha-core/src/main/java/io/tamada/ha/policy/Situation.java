@@ -24,7 +24,7 @@ public sealed interface Situation {
     record Busy(ClusterView view, PostgresTask task, Duration elapsed) implements Situation {}
 
     /// This member is bootstrapping a new cluster.
-    record Bootstrapping(ClusterView view, Memory.Bootstrap phase) implements Situation {}
+    record Bootstrapping(ClusterView view) implements Situation {}
 
     /// There is no usable data.
     ///
@@ -56,8 +56,8 @@ public sealed interface Situation {
         if (seen.task() instanceof TaskView.Running(PostgresTask task, Duration elapsed, _)) {
             return new Busy(view, task, elapsed);
         }
-        if (seen.memory().bootstrap() != Memory.Bootstrap.NONE) {
-            return new Bootstrapping(view, seen.memory().bootstrap());
+        if (seen.memory().bootstrap().isRunning()) {
+            return new Bootstrapping(view);
         }
         if (InterruptedWorkRules.isUnfinishedBootstrap(seen, view)
                 && !(seen.settings().paused() && seen.postgres().isUp())) {

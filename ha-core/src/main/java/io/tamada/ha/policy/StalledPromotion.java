@@ -23,8 +23,8 @@ final class StalledPromotion {
 
     /// @return null to continue the promotion
     static @Nullable Decision decide(DecisionContext d, ClusterView view, Duration stalled) {
-        Long gaveWay = d.memory.gaveWayNanos;
-        if (d.paused()
+        Long gaveWay = d.memory.election.gaveWayNanos();
+        if (!d.permits(Rule.PROMOTION_STALLED)
                 || stalled.compareTo(LIMIT) < 0
                 || TaskRules.isCancelled(d)
                 || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
@@ -39,11 +39,8 @@ final class StalledPromotion {
                 yield null;
             }
             case SuccessionRules.Answer.Yes _ -> {
-                d.memory.gaveWayNanos = d.seen.now();
-                d.memory.noRaceUntilNanos = d.seen.now() + d.ttl().toNanos();
-                d.memory.steppingDown =
-                        new SteppingDown(
-                                SteppingDown.Why.STALLED_PROMOTION, null, d.seen.now(), null);
+                ElectionState.givesWay(d);
+                SteppingDown.begin(d, SteppingDown.Why.STALLED_PROMOTION);
                 // A promotion request cannot be cancelled.
                 yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
             }
@@ -52,7 +49,7 @@ final class StalledPromotion {
 
     /// Returns the view with the other candidates of the election restored in `/sync`.
     private static ClusterView withCandidates(DecisionContext d, ClusterView view) {
-        SyncState before = d.memory.syncBeforeClaim;
+        SyncState before = d.memory.leader.syncBeforeClaim();
         return before == null
                 ? view
                 : view.toBuilder()
@@ -74,7 +71,7 @@ final class StalledPromotion {
     ///
     /// @return null if there is nothing to restore
     static @Nullable Decision restoreSyncKey(DecisionContext d, ClusterView view) {
-        SyncState before = d.memory.syncBeforeClaim;
+        SyncState before = d.memory.leader.syncBeforeClaim();
         if (before == null
                 || d.seen.lease() == null
                 || !view.sync().value().isLeader(d.me())

@@ -23,22 +23,19 @@ public final class StarvedStandby {
 
     private StarvedStandby() {}
 
-    static void remember(DecisionContext d) {
-        StreamMemory before = d.memory.stream;
+    static StreamMemory remembered(DecisionContext d) {
+        StreamMemory before = d.memory.standby.stream();
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
-            d.memory.stream = StreamMemory.NONE.bypassing(before.bypassUntilNanos());
-            return;
+            return StreamMemory.NONE.bypassing(before.bypassUntilNanos());
         }
         boolean starved = standby.position().equals(before.position()) && expectsWal(d, standby);
-        boolean continues = starved && before.starvedSinceNanos() != null;
-        if (!continues) {
-            d.memory.stream =
-                    new StreamMemory(
-                            standby.position(),
-                            starved ? d.seen.now() : null,
-                            d.seen.now(),
-                            before.bypassUntilNanos());
-        }
+        return starved && before.starvedSinceNanos() != null
+                ? before
+                : new StreamMemory(
+                        standby.position(),
+                        d.since(null, starved),
+                        d.seen.now(),
+                        before.bypassUntilNanos());
     }
 
     private static boolean expectsWal(DecisionContext d, LocalPostgres.Standby standby) {
@@ -62,25 +59,25 @@ public final class StarvedStandby {
 
     /// Updates the memory that the subsequent rules use.
     static void repair(DecisionContext d, ClusterView view, @Nullable MemberName leader) {
-        StreamMemory stream = d.memory.stream;
+        StreamMemory stream = d.memory.standby.stream();
         MemberName preferred = d.seen.me().tags().replicateFrom();
         MemberStatus source =
                 preferred == null || preferred.equals(leader) ? null : view.member(preferred);
         Long until = stream.bypassUntilNanos();
         if (until != null
                 && (source == null || (isStreaming(source) && d.seen.now() - until >= 0))) {
-            d.memory.stream = stream.bypassing(null).repaired(d.seen.now());
+            StandbyState.repairs(d, stream.bypassing(null).repaired(d.seen.now()));
             return;
         }
-        if (d.paused()
+        if (!d.permits(Rule.REWIND)
                 || stream.starvedSinceNanos() == null
                 || !d.hasElapsed(stream.repairedNanos(), REPAIR_EVERY)) {
             return;
         }
-        d.memory.stream = stream.repaired(d.seen.now());
+        StandbyState.repairs(d, stream.repaired(d.seen.now()));
         if (!d.memory.rewind.isPending() && !(d.memory.rewind instanceof RewindState.Failed)) {
             // The source may have failed over behind the same address.
-            d.memory.rewind = new RewindState.Check();
+            RewindState.suspect(d);
         }
         MemberStatus leading = leader == null ? null : view.member(leader);
         // A member that reads the archive is always behind.
@@ -90,9 +87,11 @@ public final class StarvedStandby {
                 && leading != null
                 && leading.isRunning()) {
             d.because("no WAL received from " + preferred + ": streaming from the leader instead");
-            d.memory.stream =
-                    d.memory.stream.bypassing(
-                            d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0));
+            StandbyState.repairs(
+                    d,
+                    d.memory.standby.stream()
+                            .bypassing(
+                                    d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0)));
         }
     }
 
@@ -105,7 +104,7 @@ public final class StarvedStandby {
     /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
     /// briefly.
     public static @Nullable Problem problem(Observation seen, Memory memory) {
-        Long since = memory.stream().starvedSinceNanos();
+        Long since = memory.standby().stream().starvedSinceNanos();
         if (since == null
                 || seen.now() - since < Waits.alarmAfter(seen).toNanos()
                 || !(seen.postgres() instanceof LocalPostgres.Standby standby)) {

@@ -1,7 +1,9 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a leader that is stepping down.
@@ -21,23 +23,6 @@ public record SteppingDown(
         @Nullable Duration maxGap,
         @Nullable Long stoppedAtNanos) {
 
-    SteppingDown(
-            Why why,
-            @Nullable MemberName candidate,
-            long sinceNanos,
-            @Nullable Long releasedAtNanos,
-            @Nullable Duration maxGap) {
-        this(why, candidate, sinceNanos, releasedAtNanos, maxGap, null);
-    }
-
-    SteppingDown(
-            Why why,
-            @Nullable MemberName candidate,
-            long sinceNanos,
-            @Nullable Long releasedAtNanos) {
-        this(why, candidate, sinceNanos, releasedAtNanos, null);
-    }
-
     public enum Why {
         /// The lease passes only to a member that has all WAL.
         SWITCHOVER,
@@ -52,13 +37,38 @@ public record SteppingDown(
         SHUTDOWN
     }
 
-    SteppingDown released(long now) {
-        return new SteppingDown(why, candidate, sinceNanos, now, maxGap, stoppedAtNanos);
+    static void begin(DecisionContext d, Why why) {
+        begin(d, why, null, null);
     }
 
-    SteppingDown stopped(long now) {
-        return stoppedAtNanos != null
-                ? this
-                : new SteppingDown(why, candidate, sinceNanos, releasedAtNanos, maxGap, now);
+    static void begin(
+            DecisionContext d, Why why, @Nullable MemberName candidate, @Nullable Duration maxGap) {
+        d.memory.steppingDown = new SteppingDown(why, candidate, d.seen.now(), null, maxGap, null);
+        RewindState.suspect(d);
+    }
+
+    static boolean is(DecisionContext d, Why why) {
+        return d.memory.steppingDown != null && d.memory.steppingDown.why == why;
+    }
+
+    /// Releases the lease.
+    static Decision release(DecisionContext d, Rule rule, @Nullable Lsn position) {
+        SteppingDown s = Objects.requireNonNull(d.memory.steppingDown);
+        d.memory.steppingDown =
+                new SteppingDown(
+                        s.why, s.candidate, s.sinceNanos, d.seen.now(), s.maxGap, s.stoppedAtNanos);
+        return d.release(rule, position);
+    }
+
+    /// Notes that the server has stopped.
+    SteppingDown stopped(DecisionContext d) {
+        Long since = d.since(stoppedAtNanos, true);
+        d.memory.steppingDown =
+                new SteppingDown(why, candidate, sinceNanos, releasedAtNanos, maxGap, since);
+        return d.memory.steppingDown;
+    }
+
+    static void end(DecisionContext d) {
+        d.memory.steppingDown = null;
     }
 }

@@ -34,16 +34,13 @@ final class StorageRules {
     /// @param mine the leader's position, against which a candidate's lag is measured
     static @Nullable Decision handOver(DecisionContext d, ClusterView view, Lsn mine) {
         StorageFault fault = fault(d);
-        if (fault == null || d.paused()) {
+        if (fault == null || !d.permits(Rule.HAND_OVER_STORAGE)) {
             return null;
         }
         return switch (SuccessionRules.ask(d, view, null, null, false, mine, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
-                d.memory.steppingDown =
-                        new SteppingDown(
-                                SteppingDown.Why.FAILED_POSTGRES, null, d.seen.now(), null);
-                d.memory.rewind = new RewindState.Check();
+                SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 yield d.begin(
                         Rule.HAND_OVER_STORAGE,
                         new PostgresTask.Stop(
@@ -67,12 +64,12 @@ final class StorageRules {
     ///
     /// @return null for the leader, which hands over instead
     static @Nullable Decision stopDetached(DecisionContext d, String problem) {
-        if (d.paused() || d.seen.lease() != null) {
+        if (!d.permits(Rule.STOP_DETACHED) || d.seen.lease() != null) {
             return null;
         }
-        d.memory.rewind = new RewindState.Check();
+        RewindState.suspect(d);
         return d.seen.postgres().mayAcceptWrites()
-                ? d.said(new Decision.Fence(Rule.FENCE_WITHOUT_LEASE))
+                ? d.fence(Rule.FENCE_WITHOUT_LEASE)
                 : d.begin(Rule.STOP_DETACHED, LeaderRules.STOP_IMMEDIATELY, problem);
     }
 

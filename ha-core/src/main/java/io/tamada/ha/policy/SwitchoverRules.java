@@ -23,10 +23,10 @@ final class SwitchoverRules {
     @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
         if (key == null) {
-            d.memory.abandonedStop = null;
+            RequestState.stopAbandoned(d, null);
         }
         if (key == null
-                || key.revision().equals(d.memory.wonRequest)
+                || key.revision().equals(d.memory.election.wonRequest())
                 || !d.notYet(Rule.CLEAR_REQUEST)) {
             return null;
         }
@@ -45,8 +45,9 @@ final class SwitchoverRules {
                                 "its scheduled time " + at.text() + " has passed or is invalid");
             }
         }
-        String wrong = d.memory.abandonedStop != null ? d.memory.abandonedStop : wrong(d, request);
-        d.memory.abandonedStop = null;
+        String abandoned = d.memory.requests.abandonedStop();
+        String wrong = abandoned != null ? abandoned : wrong(d, request);
+        RequestState.stopAbandoned(d, null);
         if (wrong != null) {
             return clear(d, key, wrong);
         }
@@ -95,16 +96,14 @@ final class SwitchoverRules {
             DecisionContext d, FailoverRequest request, MemberName successor) {
         Duration maxGap =
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
-        d.memory.steppingDown =
-                new SteppingDown(
-                        request instanceof Switchover
-                                ? SteppingDown.Why.SWITCHOVER
-                                : SteppingDown.Why.FAILOVER,
-                        request.target(),
-                        d.seen.now(),
-                        null,
-                        maxGap);
-        d.memory.rewind = new RewindState.Check();
+        SteppingDown.begin(
+                d,
+                request instanceof Switchover
+                        ? SteppingDown.Why.SWITCHOVER
+                        : SteppingDown.Why.FAILOVER,
+                request.target(),
+                maxGap);
+        StartState.owe(d);
         PostgresTask stop =
                 new PostgresTask.Stop(
                         PostgresTask.Stop.Mode.FAST,

@@ -180,7 +180,7 @@ record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMem
             LocalPostgres.Primary p,
             List<Row> rows,
             boolean quorum) {
-        SyncMemory before = d.memory.sync;
+        SyncMemory before = d.memory.replication.sync();
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         Set<MemberName> listed = running.members();
         Set<MemberName> ready = new HashSet<>(before.ready());

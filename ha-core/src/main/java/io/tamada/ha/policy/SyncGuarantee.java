@@ -32,7 +32,7 @@ final class SyncGuarantee {
         if (breach == null) {
             return null;
         }
-        d.memory.sync = SyncMemory.UNKNOWN;
+        ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
         return d.write(
                 Rule.SYNC_KEY_VOID,
                 new DcsEntry.Sync(SyncState.of(d.me(), Set.of(), 0)),
@@ -52,7 +52,7 @@ final class SyncGuarantee {
                     + "', not for "
                     + view.sync().value().standbys();
         }
-        named.retainAll(ApplicationNameConflicts.of(d.seen, view, d.memory.senders));
+        named.retainAll(ApplicationNameConflicts.of(d.seen, view, d.memory.replication.senders()));
         return named.isEmpty() ? null : "another client replicates under the name of " + named;
     }
 }

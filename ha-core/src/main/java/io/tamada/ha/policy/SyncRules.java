@@ -69,7 +69,7 @@ final class SyncRules {
             DecisionContext d, ClusterView view, LocalPostgres.Primary p, ReplicationMode mode) {
         boolean quorum = mode.isQuorum() && knowsQuorums(p);
         SyncCandidates candidates = SyncCandidates.of(d, view, p, quorum, mode.wanted());
-        d.memory.sync = candidates.memory();
+        ReplicationState.confirmed(d, candidates.memory());
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         SyncState key = view.sync().value();
         return quorum
@@ -207,13 +207,14 @@ final class SyncRules {
         }
         // The key may have been deleted without a response, and changing the setting may fail.
         // Commits would then keep waiting for standbys that are no longer managed.
-        boolean named = d.applied(Rule.SYNC_OFF) || !d.memory.sync.equals(SyncMemory.UNKNOWN);
+        boolean named =
+                d.applied(Rule.SYNC_OFF) || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
         if (named && d.notYet(Rule.SYNC_NAMES_OFF)) {
             return d.operate(
                     Rule.SYNC_NAMES_OFF, new PostgresOrder.SetSynchronousStandbys(ownNames(d)));
         }
         if (!failed(d, Rule.SYNC_NAMES_OFF)) {
-            d.memory.sync = SyncMemory.UNKNOWN;
+            ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
         }
         return null;
     }
@@ -234,7 +235,7 @@ final class SyncRules {
     /// @return null if it may be promoted
     @Nullable Decision beforePromotion(DecisionContext d, ClusterView view) {
         ReplicationMode mode = d.seen.settings().replication();
-        d.memory.sync = SyncMemory.UNKNOWN;
+        ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
         if (!mode.isSynchronous()) {
             return namesBeforePromotion(d, ownNames(d));
         }
@@ -277,8 +278,8 @@ final class SyncRules {
             return d.holdFor(Duration.ofMillis(200), Rule.SYNC_KEY_CHANGED);
         }
         SyncState key = view.sync().value();
-        if (d.memory.syncBeforeClaim == null && key.includes(d.me())) {
-            d.memory.syncBeforeClaim = key;
+        if (d.memory.leader.syncBeforeClaim() == null && key.includes(d.me())) {
+            LeaderState.replacesSyncKey(d, key);
         }
         return d.notYet(Rule.SYNC_KEY_BEFORE_PROMOTION)
                 ? d.write(
@@ -311,7 +312,7 @@ final class SyncRules {
                         instanceof Outcome.OfOrder(OrderResult.Failed(String problem))
                 && d.seen.settings().replication().isSynchronous()) {
             // Its first commits would be acknowledged without the required standbys.
-            d.memory.noRaceUntilNanos = d.seen.now() + d.ttl().toNanos();
+            ElectionState.staysOut(d, true);
             return d.release(Rule.SYNC_NAMES_NOT_SET, null, problem);
         }
         return d.notYet(Rule.SYNC_NAMES_BEFORE_PROMOTION)

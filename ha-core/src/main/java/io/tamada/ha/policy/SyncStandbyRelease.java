@@ -22,10 +22,9 @@ final class SyncStandbyRelease {
         if (!onDuty) {
             return null;
         }
-        if (d.memory.syncDutyReleasedAtNanos == null) {
-            d.memory.syncDutyReleasedAtNanos = d.seen.now();
-        }
-        if (d.hasElapsed(d.memory.syncDutyReleasedAtNanos, d.loopWait().multipliedBy(2))) {
+        RequestState.releasesSyncDuty(d, true);
+        if (d.hasLasted(
+                d.memory.requests.syncDutyReleasedAtNanos(), d.loopWait().multipliedBy(2))) {
             d.because(
                     "still a synchronous standby after "
                             + d.loopWait().multipliedBy(2).toSeconds()

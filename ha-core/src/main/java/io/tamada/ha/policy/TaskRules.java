@@ -87,7 +87,7 @@ final class TaskRules {
         StorageFault storage = StorageRules.fault(d);
         if (storage != null
                 && !storage.answers()
-                && !d.paused()
+                && d.permits(Rule.HAND_OVER_STORAGE)
                 && d.seen.postgres().isUp()
                 && !isCancelled(d)) {
             // Waiting for the disk looks like progress, so the task would never end.
@@ -137,10 +137,8 @@ final class TaskRules {
         }
         return switch (SuccessionRules.whoHasAll(d, view, d.memory.steppingDown, shutdown)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> {
-                d.memory.steppingDown = d.memory.steppingDown.released(d.seen.now());
-                yield d.release(Rule.RELEASE_EARLY, shutdown.publish());
-            }
+            case SuccessionRules.Answer.Yes _ ->
+                    SteppingDown.release(d, Rule.RELEASE_EARLY, shutdown.publish());
             case SuccessionRules.Answer.No(String reason) -> {
                 d.because("keeping the leader lease until PostgreSQL has stopped: " + reason);
                 yield d.holdFor(VERY_SOON, Rule.STOPS_TO_HAND_OVER, stop.title());
@@ -151,12 +149,11 @@ final class TaskRules {
     // ---- without the lease
 
     private static Decision notLeading(DecisionContext d, Situation.Busy s) {
-        boolean creating = d.memory.bootstrap != Memory.Bootstrap.NONE;
-        if (creating || d.paused()) {
+        if (d.memory.bootstrap.isRunning() || !d.permits(Rule.FENCE_DURING_TASK)) {
             return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, s.task().title());
         }
         if (s.task() instanceof PostgresTask.Promote && !isCancelled(d)) {
-            d.memory.rewind = new RewindState.Check();
+            RewindState.suspect(d);
             return d.said(new Decision.Cancel(Rule.LOST_LEASE_BEFORE_PROMOTE));
         }
         boolean writable =
@@ -167,8 +164,7 @@ final class TaskRules {
                 s.task() instanceof PostgresTask.Stop
                         && !(d.seen.postgres() instanceof LocalPostgres.Primary);
         if (writable && !stops) {
-            d.memory.rewind = new RewindState.Check();
-            return d.said(new Decision.Fence(Rule.FENCE_DURING_TASK), s.task().title());
+            return d.fence(Rule.FENCE_DURING_TASK, s.task().title());
         }
         return d.holdFor(
                 DecisionContext.shorter(Duration.ofSeconds(1), d.loopWait()),

@@ -23,24 +23,17 @@ public final class VanishedLease {
 
     private VanishedLease() {}
 
-    static void remember(DecisionContext d, ClusterView view) {
-        d.memory.heartbeat = heartbeat(d, view);
+    /// Returns until when this primary may keep running if its key disappears; 0 for never.
+    static long grace(DecisionContext d, ClusterView view) {
+        long until = d.memory.lease.graceUntilNanos();
         HeldLease lease = d.seen.lease();
-        if (lease != null) {
-            if (view.leader().isHeldBy(d.me())) {
-                d.memory.graceUntilNanos =
-                        isPublished(d.seen)
-                                        && allOthersWait(d, view)
-                                        && d.memory.steppingDown == null
-                                ? lease.edgeNanos()
-                                : 0;
-            }
-        } else if (d.anotherLeads(view) || d.memory.steppingDown != null) {
-            d.memory.graceUntilNanos = 0;
+        boolean stays = d.memory.steppingDown == null;
+        if (lease != null && view.leader().isHeldBy(d.me())) {
+            until = isPublished(d.seen) && allOthersWait(d, view) && stays ? lease.edgeNanos() : 0;
+        } else if (lease == null && (d.anotherLeads(view) || !stays)) {
+            until = 0;
         }
-        if (!d.seen.postgres().mayAcceptWrites() || d.memory.graceUntilNanos - d.seen.now() <= 0) {
-            d.memory.graceUntilNanos = 0;
-        }
+        return d.seen.postgres().mayAcceptWrites() && until - d.seen.now() > 0 ? until : 0;
     }
 
     /// Whether renewals are published. If each member measures the ttl itself, no lease can end
@@ -59,8 +52,8 @@ public final class VanishedLease {
                 .allMatch(member -> member != null && member.waitsForLease());
     }
 
-    private static @Nullable Heartbeat heartbeat(DecisionContext d, ClusterView view) {
-        Heartbeat last = d.memory.heartbeat;
+    static @Nullable Heartbeat heartbeat(DecisionContext d, ClusterView view) {
+        Heartbeat last = d.memory.cluster.heartbeat();
         long now = d.seen.now();
         MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
         if (holder == null || holder.equals(d.me())) {
@@ -98,7 +91,7 @@ public final class VanishedLease {
     /// @return null if the election may start
     static @Nullable Decision await(
             DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
-        Heartbeat last = d.memory.heartbeat;
+        Heartbeat last = d.memory.cluster.heartbeat();
         if (last == null) {
             return null;
         }
@@ -109,7 +102,7 @@ public final class VanishedLease {
             return null;
         }
         // Election timeouts are measured from the start of the election.
-        d.memory.backoffSinceNanos = d.seen.now();
+        ElectionState.racesSince(d, d.seen.now());
         return d.holdFor(
                 DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
                 Rule.WAIT_FOR_LEASE_END,
@@ -133,7 +126,7 @@ public final class VanishedLease {
     ///
     /// @return null if it must stop
     static @Nullable Decision tryAgain(DecisionContext d) {
-        long until = d.memory.graceUntilNanos;
+        long until = d.memory.lease.graceUntilNanos();
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos()
                 ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)
                 : null;

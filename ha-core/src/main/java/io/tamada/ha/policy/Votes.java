@@ -32,7 +32,7 @@ final class Votes {
         FailsafeList list = view.failsafe().value();
         Duration lasts = list.promise();
         if (lasts != null && isCertain(d, view)) {
-            d.memory.consentAskedNanos = d.seen.now();
+            LeaseState.asks(d);
         } else if (lasts != null) {
             Map<MemberName, Consent> answers = d.seen.evidence().consents();
             if (answers == null) {
@@ -42,8 +42,8 @@ final class Votes {
                 return null;
             }
         }
-        d.memory.listWhenAsked =
-                FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null;
+        FailsafeListState.asksUnder(
+                d, FailsafeListRules.isInForce(d, list) ? view.failsafe().revision() : null);
         return d.acquire(rule, LeaseRequest.Mode.IF_FREE);
     }
 
@@ -54,7 +54,7 @@ final class Votes {
 
     /// Whether this primary still has failsafe consent.
     private static boolean isConsentedTo(DecisionContext d) {
-        long until = d.seen.memory().consentUntilNanos();
+        long until = d.seen.memory().lease().consentUntilNanos();
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos();
     }
 
@@ -82,7 +82,7 @@ final class Votes {
                         .filter(p -> list.includes(p.name()))
                         .filter(p -> !(d.answerOf(p.name()) instanceof PeerAnswer.Silent))
                         .collect(Collectors.toSet());
-        d.memory.consentAskedNanos = d.seen.now();
+        LeaseState.asks(d);
         return d.said(
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
     }
@@ -93,7 +93,7 @@ final class Votes {
             FailsafeList list,
             Duration lasts,
             Map<MemberName, Consent> answers) {
-        if (d.hasElapsed(d.memory.consentAskedNanos, lasts.dividedBy(2))) {
+        if (d.hasElapsed(d.memory.lease.askedNanos(), lasts.dividedBy(2))) {
             d.because("the votes arrived too late");
             return false;
         }

@@ -9,10 +9,8 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,19 +50,6 @@ public final class Waits {
         return Duration.ofNanos(Math.clamp(value.toNanos(), ALARM_MIN.toNanos(), most.toNanos()));
     }
 
-    static void remember(DecisionContext d) {
-        if (d.seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded()) {
-            d.memory.waitingSinceNanos = null;
-        }
-        boolean stopping =
-                d.seen.postgres() instanceof LocalPostgres.Stopping
-                        && d.seen.task() instanceof TaskView.Idle;
-        d.memory.stoppingSinceNanos =
-                stopping
-                        ? Objects.requireNonNullElse(d.memory.stoppingSinceNanos, d.seen.now())
-                        : null;
-    }
-
     static void holds(DecisionContext d, Rule rule) {
         // The member that bootstraps the cluster reports its own progress.
         boolean anotherWorks =
@@ -72,21 +57,17 @@ public final class Waits {
                         && d.storedView().initialization() instanceof Initialization.InProgress;
         boolean recovers =
                 d.seen.task() instanceof TaskView.Idle && d.seen.health().progress() != null;
-        d.memory.waitingSinceNanos =
-                STEADY.contains(rule) || anotherWorks || recovers
-                        ? null
-                        : Objects.requireNonNullElse(d.memory.waitingSinceNanos, d.seen.now());
+        WaitState.waits(d, !STEADY.contains(rule) && !anotherWorks && !recovers);
     }
 
     /// A smart shutdown waits for the last client while it rejects new ones.
     ///
     /// @return null unless such a shutdown has lasted too long
     static @Nullable Decision completeShutdown(DecisionContext d) {
-        Long since = d.memory.stoppingSinceNanos;
-        if (since == null || d.paused() || !d.hasElapsed(since, FOREIGN_SHUTDOWN)) {
-            return null;
-        }
-        return d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP);
+        return d.permits(Rule.COMPLETE_SHUTDOWN)
+                        && d.hasLasted(d.memory.waits.stopping(), FOREIGN_SHUTDOWN)
+                ? d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP)
+                : null;
     }
 
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
@@ -96,7 +77,7 @@ public final class Waits {
         if (progress != null) {
             return ofWork(seen, progress);
         }
-        Long since = step.memory().waitingSinceNanos();
+        Long since = step.memory().waits().waiting();
         if (since == null
                 || seen.now() - since < alarmAfter(seen).toNanos()
                 || !(step.decision() instanceof Decision.Hold(Rule rule, _))) {
@@ -111,6 +92,10 @@ public final class Waits {
                     : AlarmCode.NO_MEMBER_HAS_DATA.problem(
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
                             "start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER");
+        }
+        if (rule == Rule.WAIT_FOR_RESUME) {
+            return AlarmCode.LONG_WAIT.problem(
+                    step.says(), "repair this member, or run: tamadactl resume");
         }
         return switch (rule.topic()) {
             case NOBODY_LEADS -> ofNoLeader(step);

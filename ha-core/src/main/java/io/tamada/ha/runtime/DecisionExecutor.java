@@ -2,7 +2,6 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
-import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
@@ -189,10 +188,7 @@ final class DecisionExecutor {
                         .acquire(new LeaseRequest(seen.me().name(), ttl, mode), deadline(seen));
         if (result instanceof LeaseResult.Granted(LeaseGrant grant)) {
             observer.updateView(view -> ViewUpdate.leading(view, grant));
-            HeldLease lease = context.keeper().current();
-            if (lease != null) {
-                context.watchdog().keepAlive(lease.edgeNanos());
-            }
+            WatchdogController.extend(context.watchdog(), observer.authority());
             context.renewals().post(WakeReason.LEASE);
         }
         if (result instanceof LeaseResult.Refused) {

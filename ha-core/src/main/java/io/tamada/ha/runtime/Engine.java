@@ -9,6 +9,7 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.policy.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.FailsafePing;
@@ -114,13 +115,8 @@ public final class Engine {
                             }
 
                             @Override
-                            public long consentUntilNanos() {
-                                return observer.consentUntilNanos();
-                            }
-
-                            @Override
-                            public long graceUntilNanos() {
-                                return observer.graceUntilNanos();
+                            public WriteAuthority authority() {
+                                return observer.authority();
                             }
 
                             @Override

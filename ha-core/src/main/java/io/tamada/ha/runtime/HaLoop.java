@@ -5,10 +5,12 @@ import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ final class HaLoop {
 
     /// A cycle with more decisions than this is not making progress.
     private static final int ROUNDS_MAX = 40;
+
+    private static final Duration AFTER_NO_PROGRESS = Duration.ofMillis(200);
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
@@ -79,10 +83,17 @@ final class HaLoop {
         observer.beginCycle(why);
         watch.cycleStarted();
         Evidence evidence = Evidence.NONE;
-        for (int round = 0; round < ROUNDS_MAX; round++) {
+        for (int round = 0; ; round++) {
             Observation seen = observer.observe(memory, evidence);
             watch.observed();
             watchdogController.update(seen);
+            if (round == ROUNDS_MAX) {
+                Rule rule = Rule.NO_PROGRESS;
+                LOG.log(System.Logger.Level.WARNING, rule.sentence());
+                Decision hold = new Decision.Hold(rule, AFTER_NO_PROGRESS);
+                hold(seen, new Step(hold, memory, rule.sentence(), List.of()), AFTER_NO_PROGRESS);
+                return null;
+            }
             Step step = context.policy().apply(seen);
             if (!step.decision().suitsRecentView() && observer.confirm()) {
                 continue;
@@ -90,7 +101,7 @@ final class HaLoop {
             memory = step.memory();
             watch.decided();
             observer.remember(memory);
-            watchdogController.consented(memory);
+            watchdogController.consented(memory, observer.authority());
             if (seen.task() instanceof TaskView.Ended ended) {
                 tasks.forget(ended);
                 requests.ended(ended.task(), ended.result());
@@ -99,9 +110,7 @@ final class HaLoop {
             log.decided(seen, step);
             switch (step.decision()) {
                 case Decision.Hold(_, Duration atMost) -> {
-                    journal.note(seen, step, "");
-                    nextCycleNanos = context.time().nanos() + atMost.toNanos();
-                    publish(seen, step, nextCycleNanos);
+                    hold(seen, step, atMost);
                     return null;
                 }
                 case Decision.Exit(_, int code) -> {
@@ -124,12 +133,12 @@ final class HaLoop {
                         evidence = done(seen, step);
             }
         }
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "HA cycle exceeded {0} decisions; starting a new cycle",
-                ROUNDS_MAX);
-        nextCycleNanos = context.time().nanos() + Duration.ofMillis(200).toNanos();
-        return null;
+    }
+
+    private void hold(Observation seen, Step step, Duration atMost) throws InterruptedException {
+        journal.note(seen, step, "");
+        nextCycleNanos = context.time().nanos() + atMost.toNanos();
+        publish(seen, step, nextCycleNanos);
     }
 
     private Evidence done(Observation seen, Step step) throws InterruptedException {

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -37,13 +38,7 @@ final class LeaseRenewer {
         /// Whether PostgreSQL may accept writes and needs a lease or consent for that.
         boolean needsEntitlement();
 
-        /// Returns when failsafe consent expires; 0 for none.
-        long consentUntilNanos();
-
-        /// Returns until when the other members wait if the leader key disappears; 0 for never.
-        default long graceUntilNanos() {
-            return 0;
-        }
+        WriteAuthority authority();
 
         /// Called after a renewal, which must be published to the other members.
         default void renewed() {}
@@ -94,7 +89,7 @@ final class LeaseRenewer {
     private long step() throws InterruptedException {
         HeldLease lease = keeper.current();
         long now = time.nanos();
-        Long until = endAsOf(lease, now);
+        Long until = endAsOf(now);
         end = until;
         if (until == null) {
             return now + IDLE.toNanos();
@@ -123,20 +118,13 @@ final class LeaseRenewer {
     /// The deadline advances with every renewal and consent. A past deadline still applies, because
     /// this thread may be late after a host suspend or CPU starvation. A lease that was released
     /// before its expiry leaves no deadline.
-    private @Nullable Long endAsOf(@Nullable HeldLease lease, long now) {
-        if (lease != null) {
-            return Observer.expiryNanos(lease, loop.consentUntilNanos());
-        }
-        boolean refused = keeper.wasRefused();
-        long consent = loop.consentUntilNanos();
-        boolean consented = !refused && consent != 0 && consent - now > 0;
-        long grace = loop.graceUntilNanos();
-        if (!consented && grace != 0 && grace - now > 0) {
-            return grace;
+    private @Nullable Long endAsOf(long now) {
+        WriteAuthority authority = loop.authority();
+        if (authority.remainingAt(now).isPositive()) {
+            return authority.untilNanos();
         }
         Long before = end;
-        boolean counts = before != null && (refused || before - now <= 0);
-        return consented ? Long.valueOf(consent) : counts ? before : null;
+        return before != null && (keeper.wasRefused() || before - now <= 0) ? before : null;
     }
 
     private long renew(long guardAt) throws InterruptedException {
@@ -146,13 +134,12 @@ final class LeaseRenewer {
         if (shorter != null && !shorter.equals(before)) {
             // If this process exits before the response arrives, the lease guard must use the new
             // ttl.
-            publish(shorter);
+            publish();
         }
         return switch (keeper.renew(timeout(guardAt))) {
             case LeaseResult.Granted _ -> {
-                HeldLease renewed = keeper.current();
-                if (renewed != null) {
-                    publish(renewed);
+                if (keeper.current() != null) {
+                    publish();
                     loop.renewed();
                 }
                 yield keeper.renewalDueNanos();
@@ -169,8 +156,8 @@ final class LeaseRenewer {
         };
     }
 
-    private void publish(HeldLease lease) {
-        context.watchdog().keepAlive(Observer.expiryNanos(lease, loop.consentUntilNanos()));
+    private void publish() {
+        WatchdogController.extend(context.watchdog(), loop.authority());
     }
 
     /// A response may be lost. Each call therefore uses at most half of the remaining time, which

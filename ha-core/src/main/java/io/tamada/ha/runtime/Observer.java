@@ -1,6 +1,6 @@
 package io.tamada.ha.runtime;
 
-import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.dcs.LeaseKeeper;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -9,11 +9,13 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.Evidence;
+import io.tamada.ha.policy.LeaseState;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.Timelines;
+import io.tamada.ha.policy.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
@@ -40,8 +42,7 @@ final class Observer {
     private volatile boolean leaving;
 
     private boolean confirmed;
-    private volatile long consentUntilNanos;
-    private volatile long graceUntilNanos;
+    private volatile LeaseState leaseState = LeaseState.NONE;
     private final RenewalTiming renewals = new RenewalTiming();
 
     private ConfigDocument ownConfig;
@@ -187,14 +188,8 @@ final class Observer {
 
     /// Copies the parts of the policy's memory that other threads need.
     void remember(Memory memory) {
-        consentUntilNanos = memory.consentUntilNanos();
-        graceUntilNanos = memory.graceUntilNanos();
-        renewals.record(memory.heartbeat());
-    }
-
-    /// Returns until when the other members wait if the leader key disappears; 0 for never.
-    long graceUntilNanos() {
-        return graceUntilNanos;
+        leaseState = memory.lease();
+        renewals.record(memory.cluster().heartbeat());
     }
 
     /// Whether a change of a member key may be the leader's next renewal, whose time must be
@@ -203,27 +198,16 @@ final class Observer {
         return renewals.mayBeRenewal(now);
     }
 
-    long consentUntilNanos() {
-        return consentUntilNanos;
+    /// Returns the authority as of now, with the latest renewal. Thread-safe.
+    WriteAuthority authority() {
+        LeaseKeeper keeper = context.keeper();
+        return WriteAuthority.of(keeper.current(), keeper.wasRefused(), leaseState);
     }
 
-    /// Returns when this member's leadership expires: the later of its lease and failsafe consent.
-    /// Null if it has neither.
+    /// Returns when the authority ends; null if there is none.
     @Nullable Long expiryNanos() {
-        HeldLease lease = context.keeper().current();
-        long consent = consentUntilNanos;
-        if (lease == null) {
-            long until = consent != 0 ? consent : graceUntilNanos;
-            return until == 0 ? null : Long.valueOf(until);
-        }
-        return expiryNanos(lease, consent);
-    }
-
-    /// @param consentUntilNanos 0 for none
-    static long expiryNanos(HeldLease lease, long consentUntilNanos) {
-        return consentUntilNanos != 0 && consentUntilNanos - lease.edgeNanos() > 0
-                ? consentUntilNanos
-                : lease.edgeNanos();
+        WriteAuthority authority = authority();
+        return authority.isNone() ? null : authority.untilNanos();
     }
 
     void use(MemberSettings value) {

@@ -194,7 +194,7 @@ final class StatusPublisher {
                                 context.time().nanos(),
                                 nextCycleNanos,
                                 times,
-                                step.memory().generation()));
+                                step.memory().election().generation()));
         show(now);
         if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                 && !DuplicateName.isTaken(seen)) {
@@ -253,8 +253,11 @@ final class StatusPublisher {
         LocalPostgres postgres = observer.postgres();
         boolean leads = seen.lease() != null;
         LocalPostgres.Server server = postgres.running();
-        Tags inForce = memory.stream().inForce(seen.me().tags());
-        Tags tags = memory.syncDutyReleasedAtNanos() == null ? inForce : inForce.withoutSyncDuty();
+        Tags inForce = memory.standby().stream().inForce(seen.me().tags());
+        Tags tags =
+                memory.requests().syncDutyReleasedAtNanos() == null
+                        ? inForce
+                        : inForce.withoutSyncDuty();
         Set<PromotionObstacle> obstacles = Obstacles.of(seen, memory);
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
@@ -290,9 +293,9 @@ final class StatusPublisher {
                         seen.settings().isStandbyCluster()),
                 postgres.systemId(),
                 server == null ? PendingRestart.NONE : server.pendingRestart(),
-                memory.scheduledRestart(),
+                memory.requests().scheduledRestart(),
                 observer.expiryNanos(),
-                memory.consentUntilNanos() != 0 || promiseRuns(seen),
+                memory.lease().consentUntilNanos() != 0 || promiseRuns(seen),
                 !obstacles.isEmpty(),
                 Alarms.text(current),
                 last.generation(),
@@ -386,7 +389,7 @@ final class StatusPublisher {
         }
         // The others wait for this member until it has data again, even if a copy fails.
         boolean replacesData =
-                memory.clonedForWalNanos() != null
+                memory.standby().clonedForWalNanos() != null
                         && (now.postgres() instanceof LocalPostgres.NoData
                                 || tasks.view()
                                         instanceof

@@ -6,6 +6,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.WriteAuthority;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.Watchdog;
 
@@ -72,11 +73,18 @@ final class WatchdogController {
     }
 
     /// Extends the watchdog for a primary that runs by failsafe consent.
-    void consented(Memory memory) {
-        long until = memory.consentUntilNanos();
+    void consented(Memory memory, WriteAuthority authority) {
+        long until = memory.lease().consentUntilNanos();
         if (until != consentUntilNanos && until != 0) {
-            watchdog.keepAlive(until);
+            extend(watchdog, authority);
         }
         consentUntilNanos = until;
+    }
+
+    /// Gives the watchdog the end of an authority. Without one, its last deadline stands.
+    static void extend(Watchdog watchdog, WriteAuthority authority) {
+        if (!authority.isNone()) {
+            watchdog.keepAlive(authority.untilNanos());
+        }
     }
 }

@@ -54,7 +54,7 @@ class BootstrapRulesTest {
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Initialize(null), Precondition.absent()));
-        assertThat(turn.memory().bootstrap()).isEqualTo(Memory.Bootstrap.CREATING);
+        assertThat(turn.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.CREATING);
     }
 
     @Test
@@ -256,7 +256,7 @@ class BootstrapRulesTest {
 
     // ---- the winner's way
 
-    private static Given making(Memory.Bootstrap phase) {
+    private static Given making(BootstrapState.Phase phase) {
         return unborn().initialization(CLAIMED)
                 .store(v -> v.config(null).status(ClusterStatus.UNKNOWN))
                 .configMissing()
@@ -265,7 +265,7 @@ class BootstrapRulesTest {
 
     @Test
     void a_new_cluster_is_announced_after_the_keys_of_an_earlier_one_are_gone() {
-        Turn turn = making(Memory.Bootstrap.FINISHED).primary().history(500).turn();
+        Turn turn = making(BootstrapState.Phase.FINISHED).primary().history(500).turn();
         assertThat(turn.rules())
                 .containsSubsequence(Rule.DELETE_LEFTOVER_KEY, Rule.BOOTSTRAP_IDENTITY);
         assertThat(turn.after().view.timeline()).isZero();
@@ -273,7 +273,7 @@ class BootstrapRulesTest {
 
     @Test
     void a_new_server_gets_its_users_next() {
-        making(Memory.Bootstrap.CREATING)
+        making(BootstrapState.Phase.CREATING)
                 .primary()
                 .ended(new PostgresTask.Initialize(), TaskResult.success())
                 .turn()
@@ -282,15 +282,15 @@ class BootstrapRulesTest {
 
     @Test
     void the_end_of_a_point_in_time_recovery_is_waited_for() {
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .postgres(standby(1, 1000, Upstream.none(), null))
                 .turn()
                 .goes(Rule.WAIT_FOR_RECOVERY_END);
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .starting(false, Duration.ZERO)
                 .turn()
                 .goes(Rule.WAIT_FOR_RECOVERY_END);
-        making(Memory.Bootstrap.CREATING)
+        making(BootstrapState.Phase.CREATING)
                 .starting(false, Duration.ofMinutes(1))
                 .ended(new PostgresTask.Initialize(), new TaskResult.StillStarting())
                 .turn()
@@ -299,11 +299,11 @@ class BootstrapRulesTest {
 
     @Test
     void a_new_server_that_does_not_answer_is_waited_for_and_given_up_at_last() {
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .unresponsive(true, Duration.ofSeconds(299))
                 .turn()
                 .goes(Rule.UNRESPONSIVE);
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .unresponsive(true, Duration.ofMinutes(5))
                 .turn()
                 .passes(Rule.BOOTSTRAP_CANCEL)
@@ -312,7 +312,7 @@ class BootstrapRulesTest {
 
     @Test
     void one_slow_answer_of_a_new_server_is_no_failure_whatever_the_limit_of_a_crashed_one() {
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .config("primary_start_timeout", 0)
                 .unresponsive(true, Duration.ZERO)
                 .turn()
@@ -322,9 +322,9 @@ class BootstrapRulesTest {
     @Test
     void a_new_cluster_is_announced_identity_first_then_configuration_then_leader() {
         Turn turn =
-                making(Memory.Bootstrap.CREATING)
+                making(BootstrapState.Phase.CREATING)
                         .primary()
-                        .remember(m -> m.bootstrap = Memory.Bootstrap.STARTED)
+                        .remember(m -> m.bootstrap = BootstrapState.Phase.STARTED)
                         .ended(new PostgresTask.FinishBootstrap(), TaskResult.success())
                         .turn();
         turn.goes(
@@ -338,12 +338,12 @@ class BootstrapRulesTest {
                 .isEqualTo(new CoordinationStep.Acquire(LeaseRequest.Mode.TAKE));
         assertThat(turn.ordered(Rule.BOOTSTRAPPED))
                 .isEqualTo(new PostgresOrder.AssumeRole(MemberRole.PRIMARY));
-        assertThat(turn.memory().bootstrap()).isEqualTo(Memory.Bootstrap.NONE);
+        assertThat(turn.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.NONE);
     }
 
     @Test
     void what_could_not_be_announced_is_announced_again() {
-        Given g = making(Memory.Bootstrap.FINISHED).primary();
+        Given g = making(BootstrapState.Phase.FINISHED).primary();
         g.refuses(Rule.BOOTSTRAP_CONFIG)
                 .turn()
                 .goes(
@@ -351,7 +351,7 @@ class BootstrapRulesTest {
                         Rule.BOOTSTRAP_IDENTITY,
                         Rule.BOOTSTRAP_CONFIG,
                         Rule.BOOTSTRAP_TELL_AGAIN);
-        making(Memory.Bootstrap.FINISHED)
+        making(BootstrapState.Phase.FINISHED)
                 .primary()
                 .leaseSays(Rule.BOOTSTRAP_LEAD, new LeaseResult.Unknown("timeout"))
                 .turn()
@@ -361,7 +361,7 @@ class BootstrapRulesTest {
     @Test
     void a_new_standby_leader_is_started_and_announced() {
         Turn turn =
-                making(Memory.Bootstrap.CREATING)
+                making(BootstrapState.Phase.CREATING)
                         .standbyCluster()
                         .standbyDown()
                         .ended(
@@ -384,7 +384,7 @@ class BootstrapRulesTest {
     @Test
     void a_bootstrap_that_failed_frees_the_key_and_moves_the_data_aside() {
         Turn turn =
-                making(Memory.Bootstrap.CREATING)
+                making(BootstrapState.Phase.CREATING)
                         .ended(
                                 new PostgresTask.Initialize(),
                                 new TaskResult.Failed("no space", false))
@@ -399,20 +399,20 @@ class BootstrapRulesTest {
 
     @Test
     void a_server_that_is_gone_before_the_end_is_a_bootstrap_that_failed() {
-        making(Memory.Bootstrap.STARTED)
+        making(BootstrapState.Phase.STARTED)
                 .down(Given.shutDown())
                 .turn()
                 .passes(Rule.BOOTSTRAP_CANCEL);
-        making(Memory.Bootstrap.FINISHED)
+        making(BootstrapState.Phase.FINISHED)
                 .down(Given.shutDown())
                 .turn()
                 .passes(Rule.BOOTSTRAP_CANCEL);
-        making(Memory.Bootstrap.CREATING).turn().passes(Rule.BOOTSTRAP_CANCEL);
+        making(BootstrapState.Phase.CREATING).turn().passes(Rule.BOOTSTRAP_CANCEL);
     }
 
     @Test
     void without_the_required_watchdog_no_cluster_is_announced() {
-        making(Memory.Bootstrap.FINISHED)
+        making(BootstrapState.Phase.FINISHED)
                 .primary()
                 .watchdogFails()
                 .turn()
@@ -422,12 +422,16 @@ class BootstrapRulesTest {
     @Test
     void a_cluster_that_came_to_be_in_another_way_is_neither_overwritten_nor_deleted() {
         Turn claimed =
-                making(Memory.Bootstrap.FINISHED)
+                making(BootstrapState.Phase.FINISHED)
                         .primary()
                         .initialization(new Initialization.Done(Given.FOREIGN))
                         .turn();
         claimed.goes(Rule.BOOTSTRAP_DISCARD);
-        making(Memory.Bootstrap.FINISHED).primary().leader("b").turn().goes(Rule.BOOTSTRAP_DISCARD);
+        making(BootstrapState.Phase.FINISHED)
+                .primary()
+                .leader("b")
+                .turn()
+                .goes(Rule.BOOTSTRAP_DISCARD);
     }
 
     @Test

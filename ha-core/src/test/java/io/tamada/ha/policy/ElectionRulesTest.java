@@ -234,10 +234,7 @@ class ElectionRulesTest {
         return given().config("primary_race_backoff", 20)
                 .nobodyLeads()
                 .postgres(streaming(1, now, upstreamOf("b")))
-                .remember(m -> {
-                    m.lastPosition = Lsn.of(before);
-                    m.previousPosition = Lsn.of(before);
-                });
+                .remember(m -> m.wal = new StandbyState.WalProgress(Lsn.of(before), true, null));
     }
 
     @Test
@@ -297,7 +294,7 @@ class ElectionRulesTest {
     void a_position_is_told_as_final_before_others_are_asked_for_theirs() {
         Turn turn = race().remember(m -> m.generation = null).turn();
         turn.goes(Rule.POSITION_IS_FINAL);
-        assertThat(turn.memory().generation()).isEqualTo("b@b");
+        assertThat(turn.memory().election().generation()).isEqualTo("b@b");
         turn.after().turn().passes(Rule.WIN_RACE);
     }
 

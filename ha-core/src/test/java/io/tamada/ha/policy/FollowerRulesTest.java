@@ -170,7 +170,7 @@ class FollowerRulesTest {
                         .orderEnds(Rule.CONFIGURE, new OrderResult.Failed("disk full"))
                         .turn();
         turn.goes(Rule.CONFIGURE, Rule.FOLLOWS).because("disk full");
-        assertThat(turn.memory().configured()).isNull();
+        assertThat(turn.memory().agent().configured()).isNull();
     }
 
     @Test

@@ -125,7 +125,7 @@ final class Given {
                         .status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of()))
                         .build();
         postgres = streaming(1, 1000, Upstreams.ofMember(view.member(B)));
-        Memory.Draft draft = Memory.EMPTY.edit();
+        Remembered draft = new Remembered(Memory.EMPTY);
         draft.lastHealthy = view;
         draft.firstTurnNanos = 0L;
         draft.rewind = new RewindState.NotNeeded();
@@ -162,7 +162,7 @@ final class Given {
     /// As before, and the last view with a leader shows the same.
     Given knownStore(UnaryOperator<ClusterView.Builder> change) {
         store(change);
-        ClusterView before = memory.lastHealthy();
+        ClusterView before = memory.cluster().lastHealthy();
         if (before != null) {
             remember(m -> m.lastHealthy = change.apply(before.toBuilder()).build());
         }
@@ -535,8 +535,8 @@ final class Given {
         return this;
     }
 
-    Given remember(Consumer<Memory.Draft> change) {
-        Memory.Draft draft = memory.edit();
+    Given remember(Consumer<Remembered> change) {
+        Remembered draft = new Remembered(memory);
         change.accept(draft);
         memory = draft.build();
         return this;
@@ -549,13 +549,18 @@ final class Given {
     Given steppingDown(
             SteppingDown.Why why, @Nullable String candidate, Duration ago, boolean released) {
         long since = now - ago.toNanos();
+        remember(m ->
+                m.startOwed =
+                        why == SteppingDown.Why.SWITCHOVER || why == SteppingDown.Why.FAILOVER);
         return remember(m ->
                 m.steppingDown =
                         new SteppingDown(
                                 why,
                                 candidate == null ? null : MemberName.of(candidate),
                                 since,
-                                released ? since : null));
+                                released ? since : null,
+                                null,
+                                null));
     }
 
     /// The server was stopped to hand over to b, who has to have everything within 5 s.
@@ -568,7 +573,8 @@ final class Given {
                                         MemberName.of("b"),
                                         now,
                                         null,
-                                        Duration.ofSeconds(5)));
+                                        Duration.ofSeconds(5),
+                                        null));
     }
 
     Given notConfigured() {

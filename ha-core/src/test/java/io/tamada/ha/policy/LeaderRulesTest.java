@@ -313,24 +313,26 @@ class LeaderRulesTest {
                         .remember(m -> m.failedPromotions = 2)
                         .turn();
         turn.goes(Rule.CANNOT_PROMOTE);
-        assertThat(turn.memory().noRaceUntilNanos()).isEqualTo(given().now + Given.TTL.toNanos());
+        assertThat(turn.memory().election().noRaceUntilNanos())
+                .isEqualTo(given().now + Given.TTL.toNanos());
         Turn stopped = turn.after().down(ControlData.State.IN_ARCHIVE_RECOVERY).turn();
         stopped.goes(Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
-        assertThat(stopped.memory().failedPromotions()).isEqualTo(3);
-        assertThat(stopped.after().turn().memory().failedPromotions()).isZero();
+        assertThat(turn.memory().leader().failedPromotions()).isEqualTo(3);
+        assertThat(stopped.memory().leader().failedPromotions()).isZero();
     }
 
     @Test
     void a_promotion_that_succeeded_forgets_the_attempts_before() {
         Turn turn = given().iLead().primary().remember(m -> m.failedPromotions = 2).turn();
-        assertThat(turn.memory().failedPromotions()).isZero();
+        assertThat(turn.memory().leader().failedPromotions()).isZero();
     }
 
     @Test
     void a_refused_promotion_gives_the_lease_back_and_keeps_out_of_races_for_one_ttl() {
         Turn turn = promotionEnded(new TaskResult.Failed("pre_promote", false)).turn();
         turn.goes(Rule.PRE_PROMOTE_FAILED, Rule.RACE_AFTER_FAILED_PROMOTE);
-        assertThat(turn.memory().noRaceUntilNanos()).isEqualTo(given().now + Given.TTL.toNanos());
+        assertThat(turn.memory().election().noRaceUntilNanos())
+                .isEqualTo(given().now + Given.TTL.toNanos());
     }
 
     @Test

@@ -129,7 +129,7 @@ class OutageRulesTest {
     void a_new_cluster_waits_for_the_store() {
         given().primary()
                 .storeSilent()
-                .remember(m -> m.bootstrap = Memory.Bootstrap.FINISHED)
+                .remember(m -> m.bootstrap = BootstrapState.Phase.FINISHED)
                 .turn()
                 .goes(Rule.STORE_SILENT_DURING_BOOTSTRAP);
     }
@@ -196,7 +196,8 @@ class OutageRulesTest {
     void the_others_are_asked_from_the_first_silence_on() {
         Turn turn = failsafe(Duration.ofSeconds(25)).consents("b").consents("c").turn();
         turn.goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
-        assertThat(turn.memory().consentUntilNanos()).isEqualTo(given().now + Given.TTL.toNanos());
+        assertThat(turn.memory().lease().consentUntilNanos())
+                .isEqualTo(given().now + Given.TTL.toNanos());
     }
 
     /// Leads with a list of its own alone; the one that names the others is on its way.
@@ -220,14 +221,14 @@ class OutageRulesTest {
     @Test
     void what_was_in_doubt_is_certain_with_the_next_write_that_is_applied() {
         Turn doubted = unsure().turn();
-        assertThat(doubted.memory().listInDoubt()).isNotNull();
+        assertThat(doubted.memory().failsafeList().listInDoubt()).isNotNull();
 
         Given next =
                 doubted.after()
                         .storeSays(Rule.PUBLISH_FAILSAFE, new WriteResult.Applied(Revision.of(2)));
         Turn written = next.turn().passes(Rule.PUBLISH_FAILSAFE);
-        assertThat(written.memory().listInDoubt()).isNull();
-        assertThat(written.memory().listIsOurs()).isTrue();
+        assertThat(written.memory().failsafeList().listInDoubt()).isNull();
+        assertThat(written.memory().failsafeList().listIsOurs()).isTrue();
     }
 
     @Test
@@ -260,7 +261,7 @@ class OutageRulesTest {
         Turn first = failsafe(Duration.ofSeconds(1)).consents("b").consents("c").turn();
         Turn second = first.after().noLease().later(Duration.ofSeconds(7)).turn();
         second.goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
-        assertThat(second.memory().consentUntilNanos())
+        assertThat(second.memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Duration.ofSeconds(37).toNanos());
     }
 
@@ -311,7 +312,7 @@ class OutageRulesTest {
                         .down(ControlData.State.IN_PRODUCTION)
                         .remember(m -> m.consentUntilNanos = given().now + Given.TTL.toNanos())
                         .turn();
-        assertThat(turn.memory().consentUntilNanos()).isZero();
+        assertThat(turn.memory().lease().consentUntilNanos()).isZero();
     }
 
     @Test
@@ -437,7 +438,7 @@ class OutageRulesTest {
                                                 Given.urls("a", "b", "c"), Duration.ofSeconds(7))))
                         .consents("b")
                         .turn();
-        assertThat(turn.memory().consentUntilNanos())
+        assertThat(turn.memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Duration.ofSeconds(7).toNanos());
     }
 
@@ -448,6 +449,6 @@ class OutageRulesTest {
                         .primary()
                         .remember(m -> m.consentUntilNanos = given().now + 1)
                         .turn();
-        assertThat(turn.memory().consentUntilNanos()).isZero();
+        assertThat(turn.memory().lease().consentUntilNanos()).isZero();
     }
 }

@@ -15,7 +15,6 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
-import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -43,7 +42,6 @@ class RecoveryRulesTest {
     void a_crashed_primary_with_the_lease_starts_again_on_its_timeline() {
         Turn turn = crashedLeader().turn();
         turn.begins(Rule.START_CRASHED_PRIMARY, new StartPrimary(START));
-        assertThat(turn.memory().recovering()).isTrue();
     }
 
     @Test
@@ -98,7 +96,7 @@ class RecoveryRulesTest {
                             .peer("b", standbyAt(1000))
                             .turn();
 
-            assertThat(turn.memory().crashRecoveryTried()).isEqualTo(!archive);
+            assertThat(turn.memory().start().crashRecoveryTried()).isEqualTo(!archive);
         }
     }
 
@@ -226,7 +224,7 @@ class RecoveryRulesTest {
     void a_crashed_primary_that_does_not_lead_recovers_by_itself_first() {
         Turn turn = given().down(ControlData.State.IN_PRODUCTION).turn();
         turn.begins(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
-        assertThat(turn.memory().crashRecoveryTried()).isTrue();
+        assertThat(turn.memory().start().crashRecoveryTried()).isTrue();
         given().down(ControlData.State.SHUTTING_DOWN).turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
         given().down(ControlData.State.IN_CRASH_RECOVERY)
                 .turn()
@@ -600,6 +598,7 @@ class RecoveryRulesTest {
     void in_pause_a_start_that_failed_is_not_repeated_at_once() {
         Turn failed =
                 given().paused()
+                        .remember(m -> m.startOwed = true)
                         .standbyDown()
                         .rewind(new RewindState.Check())
                         .ended(
@@ -640,14 +639,16 @@ class RecoveryRulesTest {
                                 })
                         .turn();
         assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
-        assertThat(turn.memory().wasPaused()).isFalse();
+        assertThat(turn.memory().agent().wasPaused()).isFalse();
     }
 
     @Test
     void a_position_is_remembered_from_turn_to_turn() {
-        Turn turn = given().remember(m -> m.lastPosition = Lsn.of(900)).turn();
-        assertThat(turn.memory().previousPosition()).isEqualTo(Lsn.of(900));
-        assertThat(turn.memory().lastPosition()).isEqualTo(Lsn.of(1000));
-        assertThat(turn.memory().lastTimeline()).isEqualTo(Timeline.FIRST);
+        Turn turn =
+                given().remember(
+                                m -> m.wal = new StandbyState.WalProgress(Lsn.of(900), false, null))
+                        .turn();
+        assertThat(turn.memory().standby().wal())
+                .isEqualTo(new StandbyState.WalProgress(Lsn.of(1000), true, given().now));
     }
 }

@@ -65,7 +65,7 @@ class RequestRulesTest {
                                                 null, null, false, Duration.ofSeconds(7))))
                         .turn();
         turn.begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofSeconds(7)));
-        assertThat(turn.memory().startTimeout()).isEqualTo(Duration.ofSeconds(7));
+        assertThat(turn.memory().start().timeout()).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
@@ -87,9 +87,9 @@ class RequestRulesTest {
             Turn begun = member.request(quick).turn();
             PostgresTask restart = begun.begun(Rule.RESTART);
             Turn stops = begun.after().answered().running(restart).turn();
-            assertThat(stops.memory().startTimeout()).isEqualTo(Duration.ofSeconds(7));
+            assertThat(stops.memory().start().timeout()).isEqualTo(Duration.ofSeconds(7));
             Turn runs = stops.after().ended(restart, TaskResult.success()).turn();
-            assertThat(runs.memory().startTimeout()).isNull();
+            assertThat(runs.memory().start().timeout()).isNull();
         }
     }
 
@@ -226,11 +226,11 @@ class RequestRulesTest {
     void a_standby_that_is_not_restarted_after_all_takes_its_synchronous_duty_again() {
         Turn asked = scheduledOnDuty(Duration.ZERO).turn();
         asked.goes(Rule.GIVES_BACK_SYNC_DUTY);
-        assertThat(asked.memory().syncDutyReleasedAtNanos()).isNotNull();
+        assertThat(asked.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
         Turn cancelled = asked.after().request(new OperatorRequest.CancelScheduledRestart()).turn();
         cancelled.answers(Rule.ACCEPT_REQUEST);
         Turn turn = cancelled.after().answered().turn();
-        assertThat(turn.memory().syncDutyReleasedAtNanos()).isNull();
+        assertThat(turn.memory().requests().syncDutyReleasedAtNanos()).isNull();
     }
 
     private static final OperatorRequest TOMORROW =
@@ -240,7 +240,7 @@ class RequestRulesTest {
     void a_restart_is_scheduled() {
         Turn turn = given().request(TOMORROW).turn();
         turn.answers(Rule.ACCEPT_REQUEST);
-        assertThat(turn.memory().scheduledRestart())
+        assertThat(turn.memory().requests().scheduledRestart())
                 .isEqualTo(
                         new ScheduledRestart(
                                 RestartFilter.NONE, WALL.plusSeconds(86_400), POSTMASTER_START));
@@ -260,7 +260,7 @@ class RequestRulesTest {
                         .request(new OperatorRequest.CancelScheduledRestart())
                         .turn();
         turn.answers(Rule.ACCEPT_REQUEST);
-        assertThat(turn.memory().scheduledRestart()).isNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNull();
         isRefused(
                 given().request(new OperatorRequest.CancelScheduledRestart()).turn(),
                 Reason.NOTHING_SCHEDULED);
@@ -271,11 +271,11 @@ class RequestRulesTest {
         ScheduledRestart published =
                 new ScheduledRestart(RestartFilter.NONE, WALL.plusSeconds(60), POSTMASTER_START);
         Given restarted = given().member("a", m -> m.scheduledRestart(published));
-        assertThat(restarted.turn().memory().scheduledRestart())
+        assertThat(restarted.turn().memory().requests().scheduledRestart())
                 .as("what was cancelled stays cancelled")
                 .isNull();
         restarted.remember(m -> m.lastHealthy = null);
-        assertThat(restarted.turn().memory().scheduledRestart()).isEqualTo(published);
+        assertThat(restarted.turn().memory().requests().scheduledRestart()).isEqualTo(published);
     }
 
     @Test
@@ -287,14 +287,14 @@ class RequestRulesTest {
     void a_scheduled_restart_is_done_when_it_is_due_and_then_forgotten() {
         Turn turn = scheduled(WALL).turn();
         turn.ends(Rule.RESTART);
-        assertThat(turn.memory().scheduledRestart()).isNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
     void a_scheduled_restart_whose_time_is_long_over_is_dropped() {
         Turn turn = scheduled(WALL.minusSeconds(16)).turn();
         turn.goes(Rule.FOLLOWS).because("too far in the past");
-        assertThat(turn.memory().scheduledRestart()).isNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
@@ -306,7 +306,7 @@ class RequestRulesTest {
                                                 RestartFilter.NONE, WALL, Instant.EPOCH))
                         .turn();
         turn.goes(Rule.FOLLOWS).because("restarted in the meantime");
-        assertThat(turn.memory().scheduledRestart()).isNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
@@ -321,14 +321,14 @@ class RequestRulesTest {
                                                 POSTMASTER_START))
                         .turn();
         turn.goes(Rule.FOLLOWS);
-        assertThat(turn.memory().scheduledRestart()).isNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
     void in_pause_a_scheduled_restart_is_kept() {
         Turn turn = scheduled(WALL.minusSeconds(60)).paused().turn();
         turn.goes(Rule.FOLLOWS);
-        assertThat(turn.memory().scheduledRestart()).isNotNull();
+        assertThat(turn.memory().requests().scheduledRestart()).isNotNull();
     }
 
     // ---- reinitialize

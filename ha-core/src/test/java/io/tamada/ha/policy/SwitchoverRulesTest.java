@@ -48,6 +48,8 @@ class SwitchoverRulesTest {
                                 SteppingDown.Why.SWITCHOVER,
                                 null,
                                 Duration.ofHours(1).toNanos(),
+                                null,
+                                null,
                                 null));
     }
 
@@ -538,11 +540,11 @@ class SwitchoverRulesTest {
     @Test
     void the_request_is_cleared_while_the_winner_is_promoted() {
         Turn won = heir().switchover("b", "a").turn();
-        assertThat(won.memory().wonRequest()).isEqualTo(Revision.of(1));
+        assertThat(won.memory().election().wonRequest()).isEqualTo(Revision.of(1));
         PostgresTask promote = won.begun(Rule.PROMOTE);
         Turn busy = won.after().running(promote).turn();
         busy.goes(Rule.CLEAR_WON_REQUEST, Rule.KEEPS_LEASE_DURING_TASK);
-        assertThat(busy.memory().wonRequest()).isNull();
+        assertThat(busy.memory().election().wonRequest()).isNull();
     }
 
     @Test

@@ -151,7 +151,7 @@ class SyncRulesTest {
                                 m.sync = new SyncMemory("ANY 1 (b,c)", Lsn.of(500), members("bc")))
                         .turn();
         turn.never(Rule.SYNC_KEY).holdsFor(Duration.ofSeconds(1));
-        assertThat(turn.memory().sync().ready()).containsExactly(Given.B);
+        assertThat(turn.memory().replication().sync().ready()).containsExactly(Given.B);
     }
 
     /// One of two that confirmed may have been the other one.

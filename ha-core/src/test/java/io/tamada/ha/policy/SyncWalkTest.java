@@ -105,7 +105,7 @@ class SyncWalkTest {
                 .remember(m -> m.sync = memory);
         DecisionContext d = new DecisionContext(given.observation());
         SyncStep step = new SyncRules().next(d, given.view, (LocalPostgres.Primary) given.postgres);
-        memory = d.memory.sync;
+        memory = d.memory.replication.sync();
         switch (step) {
             case SyncStep.WriteKey(SyncState state) -> key = state;
             case SyncStep.SetNames(String names) -> {

@@ -110,7 +110,7 @@ class TaskRulesTest {
         given().noData()
                 .leader(null)
                 .running(CLONE)
-                .remember(m -> m.bootstrap = Memory.Bootstrap.CREATING)
+                .remember(m -> m.bootstrap = BootstrapState.Phase.CREATING)
                 .turn()
                 .goes(Rule.TASK_RUNS);
     }

@@ -12,6 +12,8 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.HaPolicy;
+import io.tamada.ha.policy.LeaseState;
+import io.tamada.ha.policy.WriteAuthority;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.port.Watchdog;
@@ -68,8 +70,11 @@ class LeaseRenewerTest {
         }
 
         @Override
-        public long consentUntilNanos() {
-            return consentUntil;
+        public WriteAuthority authority() {
+            return WriteAuthority.of(
+                    keeper.current(),
+                    keeper.wasRefused(),
+                    new LeaseState(null, null, consentUntil, 0, 0));
         }
 
         @Override

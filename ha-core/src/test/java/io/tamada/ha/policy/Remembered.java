@@ -1,0 +1,123 @@
+package io.tamada.ha.policy;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.ScheduledRestart;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a [Memory] that scenarios set, as plain fields.
+final class Remembered {
+
+    private final Memory from;
+    @Nullable Long firstTurnNanos;
+    boolean wasPaused;
+    @Nullable ClusterSettings configured;
+    boolean startedWithoutStore;
+    @Nullable Long waitingSinceNanos;
+    @Nullable ScheduledRestart scheduledRestart;
+    @Nullable Long syncDutyReleasedAtNanos;
+    @Nullable ClusterView lastHealthy;
+    DcsMemory dcs;
+    BootstrapState.Phase bootstrap;
+    boolean recovering;
+    @Nullable Long startFailedNanos;
+    boolean crashRecoveryTried;
+    @Nullable Duration startTimeout;
+    boolean startOwed;
+    RewindState rewind;
+    StreamMemory stream;
+    StandbyState.@Nullable WalProgress wal;
+    @Nullable SlotCopy slotCopy;
+    @Nullable Long clonedForWalNanos;
+    @Nullable Long backoffSinceNanos;
+    @Nullable String generation;
+    @Nullable Revision wonRequest;
+    long noRaceUntilNanos;
+    long consentUntilNanos;
+    boolean listIsOurs;
+    @Nullable FailsafeList listInDoubt;
+    int failedPromotions;
+    boolean isStandbyLeader;
+    Map<String, Long> slotsSeen;
+    SyncMemory sync;
+    @Nullable SteppingDown steppingDown;
+
+    Remembered(Memory from) {
+        this.from = from;
+        firstTurnNanos = from.agent().firstTurnNanos();
+        wasPaused = from.agent().wasPaused();
+        configured = from.agent().configured();
+        startedWithoutStore = from.agent().startedWithoutStore();
+        waitingSinceNanos = from.waits().waiting();
+        scheduledRestart = from.requests().scheduledRestart();
+        syncDutyReleasedAtNanos = from.requests().syncDutyReleasedAtNanos();
+        lastHealthy = from.cluster().lastHealthy();
+        dcs = from.cluster().dcs();
+        bootstrap = from.bootstrap().phase();
+        recovering = from.start().recovering();
+        startFailedNanos = from.start().failedNanos();
+        crashRecoveryTried = from.start().crashRecoveryTried();
+        startTimeout = from.start().timeout();
+        startOwed = from.start().owed();
+        rewind = from.rewind();
+        stream = from.standby().stream();
+        wal = from.standby().wal();
+        slotCopy = from.standby().slotCopy();
+        clonedForWalNanos = from.standby().clonedForWalNanos();
+        backoffSinceNanos = from.election().sinceNanos();
+        generation = from.election().generation();
+        wonRequest = from.election().wonRequest();
+        noRaceUntilNanos = from.election().noRaceUntilNanos();
+        consentUntilNanos = from.lease().consentUntilNanos();
+        listIsOurs = from.failsafeList().listIsOurs();
+        listInDoubt = from.failsafeList().listInDoubt();
+        failedPromotions = from.leader().failedPromotions();
+        isStandbyLeader = from.leader().isStandbyLeader();
+        slotsSeen = from.leader().slotsSeen();
+        sync = from.replication().sync();
+        steppingDown = from.steppingDown();
+    }
+
+    Memory build() {
+        return new Memory(
+                new AgentState(firstTurnNanos, wasPaused, configured, startedWithoutStore),
+                new WaitState(
+                        waitingSinceNanos,
+                        from.waits().stopping(),
+                        from.waits().unsettled(),
+                        from.waits().nameTaken()),
+                new RequestState(
+                        scheduledRestart, syncDutyReleasedAtNanos, from.requests().abandonedStop()),
+                new ClusterState(
+                        lastHealthy, dcs, from.cluster().heartbeat(), from.cluster().leaderProbe()),
+                new BootstrapState(bootstrap, from.bootstrap().idleClaim()),
+                new StartState(
+                        recovering, startFailedNanos, crashRecoveryTried, startTimeout, startOwed),
+                rewind,
+                new StandbyState(stream, wal, slotCopy, clonedForWalNanos),
+                new ElectionState(
+                        backoffSinceNanos,
+                        generation,
+                        wonRequest,
+                        noRaceUntilNanos,
+                        from.election().gaveWayNanos()),
+                new LeaseState(
+                        from.lease().trustedNanos(),
+                        from.lease().doubtedNanos(),
+                        consentUntilNanos,
+                        from.lease().askedNanos(),
+                        from.lease().graceUntilNanos()),
+                new FailsafeListState(listIsOurs, listInDoubt, from.failsafeList().listWhenAsked()),
+                new LeaderState(
+                        failedPromotions,
+                        from.leader().syncBeforeClaim(),
+                        isStandbyLeader,
+                        slotsSeen),
+                new ReplicationState(sync, from.replication().senders()),
+                steppingDown);
+    }
+}
