@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -227,6 +228,23 @@ class ArchitectureTest {
                 .check(core());
     }
 
+    /// Rules call the transitions of a state; none assigns it.
+    @Test
+    void eachPartOfThePolicysMemoryIsAssignedOnlyByItsOwnType() {
+        JavaClass draft = core().get(CORE + ".policy.Memory$Draft");
+        assertThat(draft.getFields())
+                .isNotEmpty()
+                .allSatisfy(field ->
+                        assertThat(
+                                        field.getAccessesToSelf().stream()
+                                                .filter(access ->
+                                                        access.getAccessType()
+                                                                == JavaFieldAccess.AccessType.SET)
+                                                .map(JavaFieldAccess::getOriginOwner))
+                                .as("classes that assign %s", field.getName())
+                                .containsOnly(draft, field.getRawType()));
+    }
+
     /// The policy is a pure function: whatever it knows, it was given.
     @Test
     void thePolicyHasNoClockThreadFileLoggerOrChance() {
@@ -320,10 +338,12 @@ class ArchitectureTest {
     }
 
     private static String fullName(String inCore) {
-        return inCore.isEmpty() ? CORE : CORE + "." + inCore;
+        return inCore.isEmpty() ? CORE : CORE + "." + inCore + "..";
     }
 
     private static String inCore(String packageName) {
-        return packageName.equals(CORE) ? "" : packageName.substring(CORE.length() + 1);
+        return packageName.equals(CORE)
+                ? ""
+                : packageName.substring(CORE.length() + 1).replaceFirst("\\..*", "");
     }
 }

@@ -30,7 +30,7 @@ final class PublicApi {
     static final String TO_IMPLEMENT = " to implement";
 
     /// May be looked at and may change: it follows what is learned about failover.
-    private static final Set<String> NOT_PROMISED = Set.of("io.tamada.ha.policy");
+    private static final String NOT_PROMISED = "io.tamada.ha.policy";
 
     private final NavigableSet<String> lines = new TreeSet<>();
 
@@ -43,7 +43,7 @@ final class PublicApi {
             Path descriptor = module.classes().resolve("module-info.class");
             if (Files.exists(descriptor)) {
                 exported(descriptor).stream()
-                        .filter(name -> !NOT_PROMISED.contains(name))
+                        .filter(name -> !name.startsWith(NOT_PROMISED))
                         .forEach(name -> api.addPackage(module, name));
             }
         }

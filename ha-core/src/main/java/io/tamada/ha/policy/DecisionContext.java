@@ -14,6 +14,12 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.agent.Pause;
+import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.lease.WriteAuthority;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -30,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// rejected alternatives.
 ///
 /// It is mutable, but never escapes [HaPolicy#decide], which remains a pure function.
-final class DecisionContext {
+public final class DecisionContext {
 
-    final Observation seen;
-    final Memory.Draft memory;
+    public final Observation seen;
+    public final Memory.Draft memory;
     private final List<String> because = new ArrayList<>();
     private String says = "";
 
@@ -42,104 +48,104 @@ final class DecisionContext {
         this.memory = new Memory.Draft(seen.memory());
     }
 
-    MemberName me() {
+    public MemberName me() {
         return seen.me().name();
     }
 
     /// Returns the effective tags.
-    Tags tags() {
+    public Tags tags() {
         return memory.standby.stream().inForce(seen.me().tags());
     }
 
-    boolean paused() {
+    public boolean paused() {
         return seen.settings().paused();
     }
 
     /// Whether the rule may fire, which only a [Pause] prevents.
-    boolean permits(Rule rule) {
+    public boolean permits(Rule rule) {
         return Pause.permits(this, rule);
     }
 
     /// Returns the unfiltered DCS state, including keys that an election may ignore.
-    ClusterView storedView() {
+    public ClusterView storedView() {
         return ((StoreAnswer.Seen) seen.store()).view();
     }
 
-    boolean anotherLeads(ClusterView view) {
+    public boolean anotherLeads(ClusterView view) {
         return !view.isLeaderless() && !me().equals(view.leaderName());
     }
 
-    boolean standbyCluster() {
+    public boolean standbyCluster() {
         return seen.settings().isStandbyCluster();
     }
 
-    Duration ttl() {
+    public Duration ttl() {
         return seen.settings().timings().ttl();
     }
 
-    Duration loopWait() {
+    public Duration loopWait() {
         return seen.settings().timings().loopWait();
     }
 
     /// Whether at least `ago` has elapsed since the given clock reading.
-    boolean hasElapsed(long sinceNanos, Duration ago) {
+    public boolean hasElapsed(long sinceNanos, Duration ago) {
         return seen.now() - sinceNanos >= ago.toNanos();
     }
 
     /// The same for a condition that may not hold at all.
-    boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
+    public boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
         return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
     }
 
     /// Returns since when a condition has held, given the last result; null if it does not hold.
-    @Nullable Long since(@Nullable Long before, boolean holds) {
+    public @Nullable Long since(@Nullable Long before, boolean holds) {
         return holds ? Objects.requireNonNullElse(before, seen.now()) : null;
     }
 
     /// Records why an alternative was rejected.
-    void because(String sentence) {
+    public void because(String sentence) {
         because.add(sentence);
     }
 
-    Decision hold(Rule rule, Object... details) {
+    public Decision hold(Rule rule, Object... details) {
         return holdFor(loopWait(), rule, details);
     }
 
-    Decision holdFor(Duration atMost, Rule rule, Object... details) {
+    public Decision holdFor(Duration atMost, Rule rule, Object... details) {
         return said(new Decision.Hold(rule, atMost), details);
     }
 
-    Decision begin(Rule rule, PostgresTask task, Object... details) {
+    public Decision begin(Rule rule, PostgresTask task, Object... details) {
         return said(new Decision.Begin(rule, task, null), details);
     }
 
-    Decision operate(Rule rule, PostgresOrder order, Object... details) {
+    public Decision operate(Rule rule, PostgresOrder order, Object... details) {
         return said(new Decision.Operate(rule, order), details);
     }
 
-    Decision write(Rule rule, DcsEntry entry, Precondition when, Object... details) {
+    public Decision write(Rule rule, DcsEntry entry, Precondition when, Object... details) {
         return coordinate(rule, new CoordinationStep.Write(entry, when), details);
     }
 
-    Decision coordinate(Rule rule, CoordinationStep step, Object... details) {
+    public Decision coordinate(Rule rule, CoordinationStep step, Object... details) {
         return said(new Decision.Coordinate(rule, step), details);
     }
 
-    Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
+    public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
         LeaseState.releases(this);
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
     }
 
-    Decision fence(Rule rule, Object... details) {
+    public Decision fence(Rule rule, Object... details) {
         RewindState.suspect(this);
         return said(new Decision.Fence(rule), details);
     }
 
-    Decision acquire(Rule rule, LeaseRequest.Mode mode, Object... details) {
+    public Decision acquire(Rule rule, LeaseRequest.Mode mode, Object... details) {
         return coordinate(rule, new CoordinationStep.Acquire(mode), details);
     }
 
-    <D extends Decision> D said(D decision, Object... details) {
+    public <D extends Decision> D said(D decision, Object... details) {
         says = decision.rule().sentence(me(), details);
         return decision;
     }
@@ -150,27 +156,27 @@ final class DecisionContext {
     }
 
     /// Whether the rule has not fired in this HA cycle.
-    boolean notYet(Rule rule) {
+    public boolean notYet(Rule rule) {
         return !seen.evidence().has(rule);
     }
 
     /// Whether the rule fired in this HA cycle and the DCS applied its write.
-    boolean applied(Rule rule) {
+    public boolean applied(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfWrite(WriteResult.Applied _);
     }
 
     /// Whether the rule fired in this HA cycle and the DCS granted the lease.
-    boolean granted(Rule rule) {
+    public boolean granted(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfLease(LeaseResult.Granted _);
     }
 
-    @Nullable Outcome outcome(Rule rule) {
+    public @Nullable Outcome outcome(Rule rule) {
         return seen.evidence().outcomes().get(rule);
     }
 
-    @Nullable PeerAnswer answerOf(MemberName peer) {
+    public @Nullable PeerAnswer answerOf(MemberName peer) {
         PeerAnswer answer = seen.evidence().peers().get(peer);
         return answer == null && LeaderProbe.foundUnreachable(this, peer)
                 ? new PeerAnswer.Silent("no response just before its lease expired")
@@ -179,7 +185,7 @@ final class DecisionContext {
 
     /// Returns a request to the peers that have not been queried in this HA cycle; null if there
     /// are none.
-    @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
+    public @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
         Set<Peer> missing =
                 peers.stream().filter(p -> answerOf(p.name()) == null).collect(Collectors.toSet());
         return missing.isEmpty() || seen.evidence().has(rule)
@@ -187,17 +193,17 @@ final class DecisionContext {
                 : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
     }
 
-    WriteAuthority authority() {
+    public WriteAuthority authority() {
         return WriteAuthority.of(seen.lease(), seen.leaseRefused(), memory.lease);
     }
 
     /// Returns how long this member may still accept writes; negative if it may not.
-    Duration entitledFor() {
+    public Duration entitledFor() {
         return authority().remainingAt(seen.now());
     }
 
     /// Returns why a reinitialization has just failed; null if none has.
-    @Nullable String copyFailedNow() {
+    public @Nullable String copyFailedNow() {
         return seen.task() instanceof TaskView.Ended(PostgresTask.Reinitialize _, var result)
                         && result instanceof TaskResult.Failed(String problem, _)
                 ? problem
@@ -205,20 +211,20 @@ final class DecisionContext {
     }
 
     /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.
-    ControlData.@Nullable Shutdown shutdown() {
+    public ControlData.@Nullable Shutdown shutdown() {
         ControlData control = seen.postgres().control();
         return control == null ? null : control.shutdown();
     }
 
     /// Returns the position that standbys should have after a clean shutdown.
-    @Nullable Lsn published() {
+    public @Nullable Lsn published() {
         ControlData.Shutdown shutdown = shutdown();
         return shutdown == null ? null : shutdown.publish();
     }
 
     /// Returns the start timeout: that of a restart request, or the configured one. A
     /// `primary_start_timeout` of 0 applies only to crashes, because every start takes time.
-    Duration startTimeout() {
+    public Duration startTimeout() {
         Duration requested = memory.start.timeout();
         Duration configured = seen.settings().primaryStartTimeout();
         if (requested != null) {
@@ -229,17 +235,17 @@ final class DecisionContext {
 
     /// Returns how long a start or another long operation has made no progress. If progress is not
     /// measured, this is the total elapsed time.
-    Duration stalled(Duration elapsed) {
+    public Duration stalled(Duration elapsed) {
         ServerHealth.Progress progress = seen.health().progress();
         return progress == null ? elapsed : progress.stalled();
     }
 
-    static Duration shorter(Duration a, Duration b) {
+    public static Duration shorter(Duration a, Duration b) {
         return a.compareTo(b) <= 0 ? a : b;
     }
 
     /// Returns the upstream that the local standby should use.
-    Upstream upstream(ClusterView view, @Nullable MemberName leader) {
+    public Upstream upstream(ClusterView view, @Nullable MemberName leader) {
         return Upstreams.wanted(this, view, leader);
     }
 }

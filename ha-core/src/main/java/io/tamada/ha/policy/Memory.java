@@ -1,5 +1,19 @@
 package io.tamada.ha.policy;
 
+import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.agent.RequestState;
+import io.tamada.ha.policy.agent.WaitState;
+import io.tamada.ha.policy.bootstrap.BootstrapState;
+import io.tamada.ha.policy.election.ClusterState;
+import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.leader.LeaderState;
+import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.lease.FailsafeListState;
+import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.recovery.StartState;
+import io.tamada.ha.policy.standby.StandbyState;
+import io.tamada.ha.policy.sync.ReplicationState;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the policy carries between HA cycles, one record per concern. Only the file of
@@ -47,21 +61,21 @@ public record Memory(
     }
 
     /// The mutable memory during one decision. It exists only inside [HaPolicy#decide].
-    static final class Draft {
-        AgentState agent;
-        WaitState waits;
-        RequestState requests;
-        ClusterState cluster;
-        BootstrapState bootstrap;
-        StartState start;
-        RewindState rewind;
-        StandbyState standby;
-        ElectionState election;
-        LeaseState lease;
-        FailsafeListState failsafeList;
-        LeaderState leader;
-        ReplicationState replication;
-        @Nullable SteppingDown steppingDown;
+    public static final class Draft {
+        public AgentState agent;
+        public WaitState waits;
+        public RequestState requests;
+        public ClusterState cluster;
+        public BootstrapState bootstrap;
+        public StartState start;
+        public RewindState rewind;
+        public StandbyState standby;
+        public ElectionState election;
+        public LeaseState lease;
+        public FailsafeListState failsafeList;
+        public LeaderState leader;
+        public ReplicationState replication;
+        public @Nullable SteppingDown steppingDown;
 
         Draft(Memory from) {
             agent = from.agent;

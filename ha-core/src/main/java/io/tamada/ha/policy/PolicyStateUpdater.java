@@ -1,6 +1,19 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.agent.RequestState;
+import io.tamada.ha.policy.agent.WaitState;
+import io.tamada.ha.policy.bootstrap.BootstrapState;
+import io.tamada.ha.policy.election.ClusterState;
+import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.leader.LeaderState;
+import io.tamada.ha.policy.lease.FailsafeListState;
+import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.recovery.StartState;
+import io.tamada.ha.policy.standby.StandbyState;
+import io.tamada.ha.policy.sync.ReplicationState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 

@@ -5,6 +5,8 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.policy.bootstrap.InterruptedWorkRules;
+import io.tamada.ha.policy.lease.FailsafeView;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

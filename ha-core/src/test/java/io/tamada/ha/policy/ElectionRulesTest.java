@@ -15,6 +15,8 @@ import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;

@@ -20,6 +20,8 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;

@@ -7,6 +7,8 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.slots.SlotCopy;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
 import java.time.Duration;

@@ -11,6 +11,8 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;

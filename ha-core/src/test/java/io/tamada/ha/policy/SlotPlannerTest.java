@@ -9,6 +9,8 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.slots.HelperSlots;
+import io.tamada.ha.policy.slots.SlotPlanner;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
 import java.util.List;

@@ -9,6 +9,8 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -18,6 +18,8 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.policy.sync.SyncCandidates;
+import io.tamada.ha.policy.sync.SyncMemory;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;

@@ -1,0 +1,87 @@
+package io.tamada.ha.policy.agent;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.slots.SlotPlanner;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.SlotPlan;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Work that every member does in every HA cycle: configuration and, on a running server, slots.
+public final class CommonRules {
+
+    private CommonRules() {}
+
+    /// Also applies while the server is down. The next clone or start uses the new configuration,
+    /// so a setting that prevents startup can be corrected.
+    public static @Nullable Decision configure(DecisionContext d) {
+        if (d.seen.settings().equals(d.memory.agent.configured()) || !d.notYet(Rule.CONFIGURE)) {
+            return null;
+        }
+        AgentState.configured(d.memory, d.seen.settings());
+        return d.operate(Rule.CONFIGURE, new PostgresOrder.Configure(d.seen.settings()));
+    }
+
+    /// A failure is retried in the next HA cycle.
+    static @Nullable Decision configureUntilDone(DecisionContext d) {
+        if (d.outcome(Rule.CONFIGURE) instanceof Outcome.OfOrder(OrderResult.Failed(String why))) {
+            AgentState.configured(d.memory, null);
+            d.because("failed to apply the configuration: " + why);
+        }
+        return configure(d);
+    }
+
+    public static @Nullable Decision perform(DecisionContext d, ClusterView view) {
+        Decision configure = configureUntilDone(d);
+        return configure != null ? configure : slots(d, view, false);
+    }
+
+    /// Advances existing slots without creating or dropping any, because the view may be outdated.
+    static @Nullable Decision advanceSlots(DecisionContext d, ClusterView view) {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (server == null || !d.seen.settings().useSlots() || !d.notYet(Rule.SYNC_SLOTS)) {
+            return null;
+        }
+        SlotPlan full = SlotPlanner.plan(d, view);
+        Map<String, SlotPlan.Wanted> existing = new HashMap<>(full.wanted());
+        existing.entrySet()
+                .removeIf(wanted -> {
+                    SlotFacts slot = server.slots().get(wanted.getKey());
+                    return slot == null
+                            || slot.lost()
+                            || slot.position() == null
+                            || !SlotPlanner.isOfKind(wanted.getValue().definition(), slot);
+                });
+        SlotPlan plan = new SlotPlan(existing, full.ignored(), true, false);
+        return SlotPlanner.isSatisfied(plan, server.slots(), false)
+                ? null
+                : d.operate(Rule.SYNC_SLOTS, new PostgresOrder.SyncSlots(plan));
+    }
+
+    static @Nullable Decision slots(DecisionContext d, ClusterView view, boolean keepUnknown) {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (server == null || view.config() == null || !d.notYet(Rule.SYNC_SLOTS)) {
+            return null;
+        }
+        SlotPlan wanted =
+                d.seen.settings().useSlots() ? SlotPlanner.plan(d, view) : SlotPlanner.noSlots(d);
+        SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
+        boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
+        if (SlotPlanner.isSatisfied(plan, server.slots(), standby)) {
+            return null;
+        }
+        boolean merelyBehind =
+                SlotPlanner.isSatisfied(plan.withoutPositions(), server.slots(), standby);
+        return d.operate(
+                Rule.SYNC_SLOTS,
+                new PostgresOrder.SyncSlots(merelyBehind ? plan.keepingUnknown() : plan));
+    }
+}

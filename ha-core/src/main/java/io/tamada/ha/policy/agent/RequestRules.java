@@ -1,0 +1,236 @@
+package io.tamada.ha.policy.agent;
+
+import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.OperatorRequest.Outcome.Refused;
+import io.tamada.ha.OperatorRequest.Reason;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.RestartFilter;
+import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.PendingRequest;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.recovery.StartState;
+import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.policy.sync.SyncStandbyRelease;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for operator requests to this member: restart, scheduled restart and reinitialize.
+public final class RequestRules {
+
+    private static final Pattern VERSION = Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}");
+
+    public @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        for (PendingRequest pending : d.seen.requests()) {
+            Decision decision = answer(d, view, pending);
+            if (decision != null) {
+                return decision;
+            }
+        }
+        Decision planned = scheduledRestart(d, view);
+        if (planned == null) {
+            // No stop is pending any more, so this standby may be synchronous again.
+            RequestState.releasesSyncDuty(d, false);
+        }
+        return planned;
+    }
+
+    private @Nullable Decision answer(DecisionContext d, ClusterView view, PendingRequest pending) {
+        return switch (pending.request()) {
+            case OperatorRequest.Restart(RestartFilter filter) ->
+                    restart(d, view, filter, pending.id());
+            case OperatorRequest.ScheduleRestart schedule -> schedule(d, schedule, pending.id());
+            case OperatorRequest.CancelScheduledRestart() -> cancelSchedule(d, pending.id());
+            case OperatorRequest.Reinitialize(_, boolean fromLeader) ->
+                    reinitialize(d, view, fromLeader, pending.id());
+        };
+    }
+
+    // ---- restart
+
+    private @Nullable Decision restart(
+            DecisionContext d, ClusterView view, RestartFilter filter, long id) {
+        if (filter.belowVersion() != null && versionNumber(filter.belowVersion()) < 0) {
+            return refuse(
+                    d,
+                    id,
+                    Reason.CONDITIONS_NOT_MET,
+                    "'" + filter.belowVersion() + "' is not a PostgreSQL version");
+        }
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (server == null) {
+            String obstacle =
+                    filter.isUnconditional()
+                            ? obstacle(d, view)
+                            : "cannot check the restart conditions: PostgreSQL is not responding";
+            if (obstacle != null) {
+                return refuse(d, id, Reason.FAILED, obstacle);
+            }
+        } else if (!matches(d, server, filter)) {
+            return refuse(d, id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
+        }
+        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
+        return duty != null ? duty : begin(d, filter, id);
+    }
+
+    /// Returns why a server that does not respond cannot be restarted in its current role; null if
+    /// it can.
+    private static @Nullable String obstacle(DecisionContext d, ClusterView view) {
+        boolean mayBecomePrimary = d.seen.lease() != null || (d.paused() && view.isLeaderless());
+        return switch (d.seen.postgres()) {
+            case LocalPostgres.NoData _ -> "cannot start PostgreSQL: there is no data";
+            case LocalPostgres.Stopping _ -> "PostgreSQL is stopping";
+            case LocalPostgres.Stopped _ when !d.paused() ->
+                    "PostgreSQL is down, and the agent will start it as soon as possible";
+            case LocalPostgres.Stopped s when !s.standbySignal() && !mayBecomePrimary ->
+                    "PostgreSQL is down, and would start as a second primary";
+            case LocalPostgres p when p.mayAcceptWrites() && !mayBecomePrimary ->
+                    "PostgreSQL is not responding, and would start as a second primary";
+            default -> null;
+        };
+    }
+
+    private static Decision begin(DecisionContext d, RestartFilter filter, @Nullable Long id) {
+        StartState.requested(d, filter.timeout());
+        PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
+        return d.said(new Decision.Begin(Rule.RESTART, restart, id));
+    }
+
+    static boolean matches(DecisionContext d, LocalPostgres.Server server, RestartFilter filter) {
+        if (filter.role() != null && filter.role() != role(d)) {
+            return false;
+        }
+        if (filter.belowVersion() != null
+                && server.version() >= versionNumber(filter.belowVersion())) {
+            return false;
+        }
+        return !filter.onlyPending() || server.pendingRestart().isPending();
+    }
+
+    private static MemberRole role(DecisionContext d) {
+        if (d.seen.postgres() instanceof LocalPostgres.Primary) {
+            return MemberRole.PRIMARY;
+        }
+        return d.seen.lease() != null ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
+    }
+
+    /// Converts `15.4` to 150004 and `9.6.24` to 90624; returns -1 for an invalid version.
+    public static int versionNumber(String version) {
+        if (!VERSION.matcher(version).matches()) {
+            return -1;
+        }
+        String[] parts = version.split("\\.", -1);
+        int major = Integer.parseInt(parts[0]);
+        int second = parts.length > 1 ? Integer.parseInt(parts[1]) : 0;
+        int third = parts.length > 2 ? Integer.parseInt(parts[2]) : 0;
+        return major >= 10 ? major * 10_000 + second : major * 10_000 + second * 100 + third;
+    }
+
+    // ---- scheduled restart
+
+    private static Decision schedule(
+            DecisionContext d, OperatorRequest.ScheduleRestart schedule, long id) {
+        if (d.paused()) {
+            return refuse(d, id, Reason.PAUSED, "Can't schedule restart in the paused state");
+        }
+        if (d.memory.requests.scheduledRestart() != null) {
+            return refuse(d, id, Reason.ALREADY_SCHEDULED, "Another restart is already scheduled");
+        }
+        LocalPostgres.Server server = d.seen.postgres().running();
+        RequestState.schedule(
+                d,
+                new ScheduledRestart(
+                        schedule.filter(),
+                        schedule.at(),
+                        server == null ? null : server.postmasterStart()));
+        return done(d, id);
+    }
+
+    private static Decision cancelSchedule(DecisionContext d, long id) {
+        if (d.memory.requests.scheduledRestart() == null) {
+            return refuse(d, id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
+        }
+        RequestState.schedule(d, null);
+        return done(d, id);
+    }
+
+    private @Nullable Decision scheduledRestart(DecisionContext d, ClusterView view) {
+        ScheduledRestart planned = d.memory.requests.scheduledRestart();
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (planned == null || d.paused() || server == null) {
+            return null;
+        }
+        if (!server.postmasterStart().equals(planned.postmasterStart())) {
+            d.because("cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
+            RequestState.schedule(d, null);
+            return null;
+        }
+        Duration late = Duration.between(planned.at(), d.seen.wall());
+        if (late.isNegative()) {
+            return null;
+        }
+        // A restart that is waiting for removal from the synchronous standbys started on time.
+        boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
+        if (!begun && late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0) {
+            d.because(
+                    "discarded the scheduled restart: its time "
+                            + planned.at()
+                            + " is too far in the past");
+            RequestState.schedule(d, null);
+            return null;
+        }
+        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
+        if (duty != null) {
+            return duty;
+        }
+        RequestState.schedule(d, null);
+        return matches(d, server, planned.filter()) ? begin(d, planned.filter(), null) : null;
+    }
+
+    // ---- reinitialize
+
+    private static @Nullable Decision reinitialize(
+            DecisionContext d, ClusterView view, boolean fromLeader, long id) {
+        if (d.seen.lease() != null) {
+            return refuse(d, id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
+        }
+        MemberName leader = view.leaderName();
+        if (leader == null) {
+            return refuse(d, id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
+        }
+        if (leader.equals(d.me())) {
+            return refuse(d, id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
+        }
+        Upstream source =
+                fromLeader
+                        ? Upstreams.ofMember(view.member(leader))
+                        : Upstreams.cloneSource(d, view, leader);
+        if (source.isNone()) {
+            return refuse(d, id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
+        }
+        Decision duty = SyncStandbyRelease.request(d, view);
+        if (duty != null) {
+            return duty;
+        }
+        return d.said(
+                new Decision.Begin(
+                        Rule.REINITIALIZE, new PostgresTask.Reinitialize(source, fromLeader), id));
+    }
+
+    private static Decision refuse(DecisionContext d, long id, Reason reason, String text) {
+        return d.said(
+                new Decision.Answer(Rule.REFUSE_REQUEST, id, new Refused(reason, text)), text);
+    }
+
+    private static Decision done(DecisionContext d, long id) {
+        return d.said(
+                new Decision.Answer(Rule.ACCEPT_REQUEST, id, new OperatorRequest.Outcome.Done()));
+    }
+}

@@ -1,0 +1,59 @@
+package io.tamada.ha.policy.agent;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.recovery.StartState;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// What is left to do for operators' requests.
+///
+/// @param syncDutyReleasedAtNanos when this standby asked to leave the synchronous standbys, in
+///   order to stop
+/// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
+public record RequestState(
+        @Nullable ScheduledRestart scheduledRestart,
+        @Nullable Long syncDutyReleasedAtNanos,
+        @Nullable String abandonedStop) {
+
+    public static final RequestState NONE = new RequestState(null, null, null);
+
+    /// Restores a scheduled restart that the previous agent run published.
+    public static void restore(DecisionContext d, ClusterView view) {
+        MemberStatus published = view.member(d.me());
+        if (published != null && d.memory.requests.scheduledRestart == null) {
+            schedule(d, published.scheduledRestart());
+        }
+    }
+
+    static void schedule(DecisionContext d, @Nullable ScheduledRestart restart) {
+        RequestState s = d.memory.requests;
+        d.memory.requests = new RequestState(restart, s.syncDutyReleasedAtNanos, s.abandonedStop);
+    }
+
+    public static void releasesSyncDuty(DecisionContext d, boolean releases) {
+        RequestState s = d.memory.requests;
+        Long since = d.since(s.syncDutyReleasedAtNanos, releases);
+        d.memory.requests = new RequestState(s.scheduledRestart, since, s.abandonedStop);
+    }
+
+    public static void stopAbandoned(DecisionContext d, @Nullable String why) {
+        RequestState s = d.memory.requests;
+        d.memory.requests = new RequestState(s.scheduledRestart, s.syncDutyReleasedAtNanos, why);
+    }
+
+    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+        if (StartState.isStart(task)) {
+            releasesSyncDuty(d, false);
+        } else if (task instanceof PostgresTask.Stop) {
+            stopAbandoned(
+                    d,
+                    result instanceof TaskResult.Failed(String why, boolean retry) && !retry
+                            ? why
+                            : null);
+        }
+    }
+}

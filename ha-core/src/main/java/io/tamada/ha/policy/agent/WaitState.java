@@ -1,0 +1,50 @@
+package io.tamada.ha.policy.agent;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// Since when each condition that must end has lasted; null while it does not hold.
+///
+/// @param waiting the member is not in a steady state
+/// @param stopping the server is shutting down without a task
+/// @param unsettled this standby is not streaming on the leader's timeline
+/// @param nameTaken the member key belongs to another data directory
+public record WaitState(
+        @Nullable Long waiting,
+        @Nullable Long stopping,
+        @Nullable Long unsettled,
+        @Nullable Long nameTaken) {
+
+    public static final WaitState NONE = new WaitState(null, null, null, null);
+
+    public static void update(DecisionContext d) {
+        WaitState s = d.memory.waits;
+        boolean progress =
+                d.seen.task() instanceof TaskView.Ended(_, TaskResult result) && result.succeeded();
+        boolean stops =
+                d.seen.postgres() instanceof LocalPostgres.Stopping
+                        && d.seen.task() instanceof TaskView.Idle;
+        d.memory.waits =
+                new WaitState(
+                        progress ? null : s.waiting,
+                        d.since(s.stopping, stops),
+                        s.unsettled,
+                        d.since(s.nameTaken, DuplicateName.isTaken(d.seen)));
+    }
+
+    static void waits(DecisionContext d, boolean holds) {
+        WaitState s = d.memory.waits;
+        d.memory.waits =
+                new WaitState(d.since(s.waiting, holds), s.stopping, s.unsettled, s.nameTaken);
+    }
+
+    public static void settles(DecisionContext d, boolean settled) {
+        WaitState s = d.memory.waits;
+        d.memory.waits =
+                new WaitState(s.waiting, s.stopping, d.since(s.unsettled, !settled), s.nameTaken);
+    }
+}

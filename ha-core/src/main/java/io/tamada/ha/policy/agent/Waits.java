@@ -1,0 +1,164 @@
+package io.tamada.ha.policy.agent;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Step;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.bootstrap.IdentityRules;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Ensures that every wait ends or raises an alarm. A rule that holds is a wait unless it is listed
+/// here as a steady state, so new rules are covered automatically.
+public final class Waits {
+
+    private static final Duration ALARM_MIN = Duration.ofSeconds(15);
+    private static final Duration ALARM_MAX = Duration.ofMinutes(1);
+
+    /// Copies and scripts may be idle while another host works for them.
+    private static final Duration IDLE_MAX = Duration.ofMinutes(5);
+
+    /// How long a shutdown started outside the agent may take before the agent completes it.
+    private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
+
+    private static final Set<Rule> STEADY =
+            EnumSet.of(
+                    Rule.LEADS,
+                    Rule.LEADS_STANDBY_CLUSTER,
+                    Rule.FOLLOWS,
+                    Rule.FOLLOWS_STANDBY_LEADER,
+                    Rule.DOWN_IN_PAUSE,
+                    Rule.EMPTY_IN_PAUSE,
+                    Rule.NO_RACE_IN_PAUSE,
+                    Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE,
+                    Rule.RACE_BACKOFF);
+
+    private Waits() {}
+
+    /// One ttl, within which a normal failover completes.
+    public static Duration alarmAfter(Observation seen) {
+        return clamp(seen.settings().timings().ttl(), ALARM_MAX);
+    }
+
+    private static Duration clamp(Duration value, Duration most) {
+        return Duration.ofNanos(Math.clamp(value.toNanos(), ALARM_MIN.toNanos(), most.toNanos()));
+    }
+
+    public static void holds(DecisionContext d, Rule rule) {
+        // The member that bootstraps the cluster reports its own progress.
+        boolean anotherWorks =
+                rule == Rule.WAIT_FOR_BOOTSTRAP
+                        && d.storedView().initialization() instanceof Initialization.InProgress;
+        boolean recovers =
+                d.seen.task() instanceof TaskView.Idle && d.seen.health().progress() != null;
+        WaitState.waits(d, !STEADY.contains(rule) && !anotherWorks && !recovers);
+    }
+
+    /// A smart shutdown waits for the last client while it rejects new ones.
+    ///
+    /// @return null unless such a shutdown has lasted too long
+    public static @Nullable Decision completeShutdown(DecisionContext d) {
+        return d.permits(Rule.COMPLETE_SHUTDOWN)
+                        && d.hasLasted(d.memory.waits.stopping(), FOREIGN_SHUTDOWN)
+                ? d.begin(Rule.COMPLETE_SHUTDOWN, IdentityRules.STOP)
+                : null;
+    }
+
+    /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
+    /// or has waited only briefly.
+    public static @Nullable Problem problem(Observation seen, Step step) {
+        ServerHealth.Progress progress = seen.health().progress();
+        if (progress != null) {
+            return ofWork(seen, progress);
+        }
+        Long since = step.memory().waits().waiting();
+        if (since == null
+                || seen.now() - since < alarmAfter(seen).toNanos()
+                || !(step.decision() instanceof Decision.Hold(Rule rule, _))) {
+            return null;
+        }
+        if (rule == Rule.WAIT_FOR_BOOTSTRAP
+                && seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                && view.isLeaderless()
+                && !(view.initialization() instanceof Initialization.Absent)) {
+            return hasMemberWithData(view, seen.me().name())
+                    ? ofNoLeader(step)
+                    : AlarmCode.NO_MEMBER_HAS_DATA.problem(
+                            "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
+                            "start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER");
+        }
+        if (rule == Rule.WAIT_FOR_RESUME) {
+            return AlarmCode.LONG_WAIT.problem(
+                    step.says(), "repair this member, or run: tamadactl resume");
+        }
+        return switch (rule.topic()) {
+            case NOBODY_LEADS -> ofNoLeader(step);
+            case THE_STORE_IS_SILENT ->
+                    AlarmCode.DCS_UNREACHABLE.problem(
+                            step.says(), "restore the connection to the DCS");
+            case DIVERGENCE ->
+                    AlarmCode.LONG_WAIT.problem(
+                            step.because().isEmpty()
+                                    ? step.says()
+                                    : String.join("; ", step.because()),
+                            "check that the replication role can connect to the leader");
+            default ->
+                    AlarmCode.LONG_WAIT.problem(
+                            step.says(),
+                            "check the agent log and the PostgreSQL log on this member");
+        };
+    }
+
+    private static boolean hasMemberWithData(ClusterView view, MemberName me) {
+        return view.members().values().stream()
+                .filter(member -> !member.name().equals(me))
+                .anyMatch(member -> !member.role().equals(MemberRole.UNINITIALIZED.text()));
+    }
+
+    private static Problem ofNoLeader(Step step) {
+        return AlarmCode.NO_LEADER.problem(
+                "the cluster has no leader (" + step.says() + ")",
+                "start a member that can be promoted, or choose one with: tamadactl failover");
+    }
+
+    private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
+        Duration start = seen.settings().primaryStartTimeout();
+        boolean leads = seen.lease() != null;
+        if (progress.stalled().compareTo(leads ? alarmAfter(seen) : clamp(start, IDLE_MAX)) >= 0) {
+            String work =
+                    seen.task() instanceof TaskView.Running(PostgresTask task, _, _)
+                            ? "'" + task.title() + "'"
+                            : seen.postgres() instanceof LocalPostgres.Stopping
+                                    ? "the shutdown"
+                                    : "recovery";
+            return AlarmCode.NO_PROGRESS.problem(
+                    work + " makes no progress",
+                    "check the logs to see what "
+                            + progress.subject()
+                            + " is waiting for"
+                            + (leads ? "" : ", or start over with: tamadactl reinit --force"));
+        }
+        return leads
+                        && seen.postgres() instanceof LocalPostgres.Starting starting
+                        && starting.elapsed().compareTo(start) > 0
+                        && !start.isZero()
+                ? AlarmCode.SLOW_RECOVERY.problem(
+                        "recovery has exceeded primary_start_timeout but continues because it is making progress",
+                        "wait for it, or run: tamadactl failover")
+                : null;
+    }
+}

@@ -1,0 +1,65 @@
+package io.tamada.ha.policy.bootstrap;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.recovery.RewindRules;
+import io.tamada.ha.policy.standby.Upstreams;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for an interrupted bootstrap or rewind. The data looks complete, but a normal start would
+/// replay past the recovery target or serve a mix of two timelines.
+public final class InterruptedWorkRules {
+
+    private InterruptedWorkRules() {}
+
+    /// Whether the data is from a bootstrap that has to be resumed. Once the DCS has this system
+    /// identifier, the cluster exists and the data is that of an ordinary member.
+    public static boolean isUnfinishedBootstrap(Observation seen, ClusterView view) {
+        SystemId cluster = view.systemId();
+        return seen.data().interrupted() == DataFacts.Interrupted.BOOTSTRAP
+                && (cluster == null || !cluster.equals(seen.postgres().systemId()));
+    }
+
+    /// @return null if no interrupted operation blocks the member
+    public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        return switch (d.seen.data().interrupted()) {
+            case NOTHING -> null;
+            case BOOTSTRAP -> stopBootstrap(d, view);
+            case REWIND -> replaceHalfRewound(d, view);
+        };
+    }
+
+    /// Stops the server that a previous agent started. The bootstrap race then decides whether this
+    /// member resumes or clones.
+    private static @Nullable Decision stopBootstrap(DecisionContext d, ClusterView view) {
+        if (!isUnfinishedBootstrap(d.seen, view)
+                || !d.seen.postgres().isUp()
+                || !d.permits(Rule.STOP_INTERRUPTED_BOOTSTRAP)) {
+            return null;
+        }
+        return d.begin(Rule.STOP_INTERRUPTED_BOOTSTRAP, IdentityRules.STOP);
+    }
+
+    private static Decision replaceHalfRewound(DecisionContext d, ClusterView view) {
+        if (d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START)) {
+            return d.release(Rule.RELEASE_CANNOT_START, null);
+        }
+        Upstream source = Upstreams.authority(d, view, view.leaderName());
+        boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
+        if (available
+                && d.permits(Rule.CLONE_AFTER_REWIND_FAILED)
+                && Problems.mayCloneAfterFailure(d.seen)) {
+            return RewindRules.reinitialize(
+                    d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
+        }
+        return d.holdFor(Duration.ofSeconds(1), Rule.HALF_REWOUND);
+    }
+}

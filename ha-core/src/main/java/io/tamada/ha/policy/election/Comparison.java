@@ -1,0 +1,305 @@
+package io.tamada.ha.policy.election;
+
+import io.tamada.ha.health.Eligibility;
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.DecisionContext;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Determines from the peers' responses whether this member is the best candidate. Records a
+/// finding for every peer, so that the journal covers all candidates.
+final class Comparison {
+
+    /// Orders promotions that took the same number. Clocks may differ, so this never counts as
+    /// proof.
+    private static final Comparator<Lineage.Promotion> BY_TIME =
+            Comparator.comparingLong(Lineage.Promotion::id).thenComparing(Lineage.Promotion::at);
+
+    private final DecisionContext d;
+    private final ClusterView view;
+    private final Eligibility rules;
+    private final Lsn mine;
+    private final int timeline;
+    private final Lineage lineage;
+    private final @Nullable MemberName formerLeader;
+    private final boolean sync;
+    private final boolean quorum;
+    private final SyncState state;
+
+    /// @param mine the local WAL position
+    /// @param timeline the local timeline; 0 if unknown
+    /// @param formerLeader the previous leader, whose priority is ignored at an equal position;
+    ///   null if unknown
+    Comparison(
+            DecisionContext d,
+            ClusterView view,
+            Lsn mine,
+            int timeline,
+            @Nullable MemberName formerLeader) {
+        this.d = d;
+        this.view = view;
+        this.mine = mine;
+        this.timeline = timeline;
+        this.lineage = d.seen.data().lineage();
+        this.formerLeader = formerLeader;
+        this.rules = Candidates.eligibility(d, view);
+        this.sync = rules.isSynchronous();
+        this.quorum = rules.needsQuorum();
+        this.state = view.sync().value();
+    }
+
+    /// The result of the comparison.
+    sealed interface Verdict {
+        record Best() implements Verdict {}
+
+        record NotBest(String reason) implements Verdict {}
+    }
+
+    /// How a peer affects this member's candidacy.
+    private enum Standing {
+        /// The peer takes precedence.
+        GOES_FIRST,
+        /// The peer is ahead, but this member must not wait for it.
+        AHEAD,
+        /// The peer has no WAL that this member lacks.
+        CONFIRMS,
+        /// The peer does not affect the result.
+        OUT
+    }
+
+    private record Finding(Standing standing, String sentence) {}
+
+    /// @param peers the members to compare with
+    Verdict with(Collection<Peer> peers) {
+        int votes = !quorum || state.includes(d.me()) ? 0 : -1;
+        boolean someoneAhead = false;
+        String first = null;
+        for (Peer peer : peers) {
+            Finding finding = finding(peer.name());
+            d.because(finding.sentence());
+            switch (finding.standing()) {
+                case GOES_FIRST -> first = first == null ? finding.sentence() : first;
+                case AHEAD -> someoneAhead = true;
+                case CONFIRMS -> votes += state.includes(peer.name()) ? 1 : 0;
+                case OUT -> {}
+            }
+        }
+        if (first != null) {
+            return new Verdict.NotBest(first);
+        }
+        boolean ledLast = state.isLeader(d.me()) && !anotherLedLast();
+        if (!quorum || votes >= state.quorum() || (!someoneAhead && ledLast)) {
+            return new Verdict.Best();
+        }
+        return new Verdict.NotBest(
+                "only "
+                        + Math.max(votes, 0)
+                        + " of "
+                        + state.quorum()
+                        + " required voters confirm");
+    }
+
+    /// Whether another member was the leader before it could rewrite `/sync`, which still names
+    /// this member. That leader may have acknowledged commits.
+    private boolean anotherLedLast() {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        return before != null && !before.leader().isHeldBy(d.me());
+    }
+
+    private Finding finding(MemberName peer) {
+        PeerAnswer answer = Candidates.answerOf(d, peer);
+        if (!(answer instanceof Answered a)) {
+            return new Finding(
+                    Standing.OUT,
+                    peer + " " + rules.objections(peer, answer).getFirst().sentence());
+        }
+        if (!a.inRecovery()) {
+            return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
+        }
+        if (has(peer, a, Reason.OTHER_PROMOTION)) {
+            return new Finding(
+                    Standing.OUT, peer + " is on a branch that the cluster has abandoned");
+        }
+        // A member that the keys exclude may still prove that they are outdated.
+        if ((sync || !a.tags().noFailover())
+                && a.timeline() != null
+                && timeline > 0
+                && a.timeline().value() > timeline) {
+            return onNewerTimeline(peer, a);
+        }
+        int on = a.timeline() == null ? 0 : a.timeline().value();
+        if (!(sync && state.includes(peer))
+                && Eligibility.hasDiverged(view.history(), on, a.position())) {
+            return new Finding(
+                    Standing.OUT,
+                    peer
+                            + " has WAL on timeline "
+                            + a.timeline()
+                            + " that is not part of the cluster history");
+        }
+        if (a.watchdogFailed()) {
+            return new Finding(
+                    Standing.OUT, peer + " cannot be promoted: " + Eligibility.obstacles(a));
+        }
+        if (a.position().isZero()) {
+            return new Finding(Standing.OUT, peer + " has no WAL position");
+        }
+        if (lineage.excludes(a.lineage(), a.position()) && !a.replaying()) {
+            return onOtherBranch(peer, a);
+        }
+        return a.position().isAfter(mine) ? ahead(peer, a) : notAhead(peer, a);
+    }
+
+    /// Waiting for a member that does not take part in the race would block forever.
+    private Finding onNewerTimeline(MemberName peer, Answered a) {
+        String theirs =
+                peer + " is on timeline " + a.timeline() + ", the local timeline is " + timeline;
+        if (Timelines.isAnnounced(view, a.lineage().timeline())) {
+            // The keys are current, so the members that they exclude acknowledged nothing alone.
+            if (!isCandidate(peer, a)) {
+                return new Finding(Standing.AHEAD, theirs + "; but it may not be promoted");
+            }
+        } else if (a.lineage().isKnown() && !a.hasDiverged() && wouldLoseTooMuch(a)) {
+            return new Finding(
+                    Standing.GOES_FIRST, theirs + "; the DCS may be older than its data");
+        }
+        if (a.watchdogFailed()) {
+            return new Finding(Standing.AHEAD, theirs + "; but " + Eligibility.obstacles(a));
+        }
+        return has(peer, a, Reason.LAG)
+                ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to be promoted")
+                : new Finding(Standing.GOES_FIRST, theirs);
+    }
+
+    /// Whether abandoning a later timeline may lose more commits than the replication mode allows.
+    private boolean wouldLoseTooMuch(Answered a) {
+        return d.seen.settings().replication().isSynchronous()
+                || a.lineage().excludes(lineage, mine)
+                || a.position().minus(mine) > rules.lagMax();
+    }
+
+    /// Positions on different branches say nothing about each other, so the later promotion wins.
+    private Finding onOtherBranch(MemberName peer, Answered a) {
+        String theirs =
+                peer + " is on another branch, at " + a.position() + " of timeline " + a.timeline();
+        if (a.lineage().timeline() < lineage.timeline()) {
+            // The election that began the local timeline found every commit acknowledged until
+            // then, and
+            // this peer has confirmed none since. A member outside `/sync` needs direct proof.
+            boolean superseded = state.includes(d.me()) && Timelines.isAnnounced(view, timeline);
+            return new Finding(
+                    superseded ? Standing.CONFIRMS : Standing.AHEAD, theirs + ", which is older");
+        }
+        boolean later =
+                BY_TIME.compare(a.lineage().promotions().getLast(), lineage.promotions().getLast())
+                        > 0;
+        return later && isCandidate(peer, a)
+                ? new Finding(Standing.GOES_FIRST, theirs + ", which began later")
+                : new Finding(Standing.AHEAD, theirs);
+    }
+
+    private boolean mayLead(MemberName peer, Answered a) {
+        return !has(peer, a, Reason.NOFAILOVER, Reason.NOT_IN_FAILSAFE);
+    }
+
+    private boolean isCandidate(MemberName peer, Answered a) {
+        return mayLead(peer, a) && !has(peer, a, Reason.NOT_SYNCHRONOUS);
+    }
+
+    private boolean has(MemberName peer, Answered a, Reason... reasons) {
+        return rules.first(peer, a, Set.of(reasons)) != null;
+    }
+
+    private Finding ahead(MemberName peer, Answered a) {
+        boolean voter = state.includes(peer);
+        boolean mayLead = mayLead(peer, a);
+        if (!mayLead && !(quorum && voter)) {
+            return new Finding(
+                    Standing.OUT,
+                    peer + " is ahead at " + a.position() + " but may not be promoted");
+        }
+        if (a.timeline() != null && a.timeline().value() < timeline) {
+            // The local timeline starts before the peer's position, so the peer has WAL on an
+            // abandoned branch. It waits for this member, so waiting for it would deadlock. The DCS
+            // may not show the new timeline yet.
+            return new Finding(
+                    Standing.AHEAD,
+                    peer
+                            + " is ahead at "
+                            + a.position()
+                            + ", but on timeline "
+                            + a.timeline()
+                            + ", past the point where the cluster left that timeline");
+        }
+        if (has(peer, a, Reason.NOT_SYNCHRONOUS)) {
+            return new Finding(
+                    Standing.OUT,
+                    peer + " is ahead at " + a.position() + " but is not a synchronous standby");
+        }
+        if (sync && state.isLeader(peer)) {
+            return new Finding(
+                    Standing.AHEAD, peer + " is the former leader and is ahead at " + a.position());
+        }
+        if (quorum && !mayLead) {
+            return new Finding(
+                    Standing.AHEAD,
+                    peer
+                            + " is ahead at "
+                            + a.position()
+                            + ", may not be promoted, and does not vote");
+        }
+        return new Finding(
+                Standing.GOES_FIRST,
+                "Wal position of "
+                        + peer
+                        + " is ahead of my wal position: "
+                        + a.position()
+                        + " versus "
+                        + mine);
+    }
+
+    private Finding notAhead(MemberName peer, Answered a) {
+        if (a.replaying()) {
+            return new Finding(
+                    Standing.OUT,
+                    peer + " is still replaying its local WAL and may be past " + a.position());
+        }
+        boolean equal = a.position().equals(mine);
+        int myPriority = d.seen.me().tags().failoverPriority();
+        int theirs = a.tags().failoverPriority();
+        FailoverRequest request = ElectionRules.dueRequest(view, d);
+        boolean appointed = request != null && d.me().equals(request.target());
+        if (isCandidate(peer, a) && equal && theirs > myPriority && !appointed) {
+            return peer.equals(formerLeader)
+                    ? new Finding(
+                            Standing.CONFIRMS,
+                            peer + " has a higher priority but is the former leader")
+                    : new Finding(
+                            Standing.GOES_FIRST,
+                            peer
+                                    + " has equally tolerable WAL position and priority "
+                                    + theirs
+                                    + ", while this node has priority "
+                                    + myPriority);
+        }
+        return new Finding(
+                Standing.CONFIRMS,
+                peer
+                        + (equal
+                                ? " is at the same position: " + mine
+                                : " is behind: " + a.position())
+                        + (equal ? "" : ", the local position is " + mine)
+                        + (mayLead(peer, a) ? "" : "; it may not be promoted"));
+    }
+}

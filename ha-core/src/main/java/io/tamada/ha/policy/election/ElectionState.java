@@ -1,0 +1,84 @@
+package io.tamada.ha.policy.election;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import org.jspecify.annotations.Nullable;
+
+/// This member's part in a leader race.
+///
+/// @param sinceNanos when the current race began; null while there is a leader
+/// @param generation the lease whose end stopped the WAL receiver, which makes the position final
+/// @param wonRequest the request under which the lease was requested, until it is cleared
+/// @param noRaceUntilNanos until when this member stays out, after a failed promotion; 0 for never
+/// @param gaveWayNanos when it last gave up a stalled promotion
+public record ElectionState(
+        @Nullable Long sinceNanos,
+        @Nullable String generation,
+        @Nullable Revision wonRequest,
+        long noRaceUntilNanos,
+        @Nullable Long gaveWayNanos) {
+
+    public static final ElectionState NONE = new ElectionState(null, null, null, 0, null);
+
+    public boolean staysOutAt(long now) {
+        return now < noRaceUntilNanos;
+    }
+
+    public static void beginCycle(DecisionContext d) {
+        if (d.seen.postgres() instanceof LocalPostgres.Primary) {
+            positionIsFinal(d, null);
+        }
+        if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view) && !view.isLeaderless()) {
+            racesSince(d, null);
+        }
+    }
+
+    public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+        if (task instanceof PostgresTask.Promote
+                && result instanceof TaskResult.Failed(_, boolean retry)
+                && !retry) {
+            staysOut(d, true);
+        }
+    }
+
+    public static void racesSince(DecisionContext d, @Nullable Long nanos) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(
+                        nanos, s.generation, s.wonRequest, s.noRaceUntilNanos, s.gaveWayNanos);
+    }
+
+    public static void positionIsFinal(DecisionContext d, @Nullable String after) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(
+                        s.sinceNanos, after, s.wonRequest, s.noRaceUntilNanos, s.gaveWayNanos);
+    }
+
+    public static void winsUnder(DecisionContext d, @Nullable Revision request) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(
+                        s.sinceNanos, s.generation, request, s.noRaceUntilNanos, s.gaveWayNanos);
+    }
+
+    /// Begins or cancels a back-off of one ttl.
+    public static void staysOut(DecisionContext d, boolean out) {
+        ElectionState s = d.memory.election;
+        long until = out ? d.seen.now() + d.ttl().toNanos() : 0;
+        d.memory.election =
+                new ElectionState(s.sinceNanos, s.generation, s.wonRequest, until, s.gaveWayNanos);
+    }
+
+    public static void givesWay(DecisionContext d) {
+        ElectionState s = d.memory.election;
+        d.memory.election =
+                new ElectionState(s.sinceNanos, s.generation, s.wonRequest, 0, d.seen.now());
+        staysOut(d, true);
+    }
+}

@@ -1,0 +1,80 @@
+package io.tamada.ha.policy.election;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.Rule;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A status request to a leader that has stopped renewing its lease, timed to end when the lease
+/// expires. The election then need not wait for the timeout of a host that drops packets.
+///
+/// @param endedNanos when the response arrived or the request timed out
+/// @param unreachable whether there was no response
+public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachable) {
+
+    /// The request ends this long before the lease expires.
+    private static final Duration LEAD = Duration.ofMillis(100);
+
+    /// How long the result stands in for a new request. A DCS expires a lease slightly late.
+    private static final Duration VALID = Duration.ofMillis(1500);
+
+    /// Returns the request when it is due, and records its result.
+    public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        Duration left = dueIn(d);
+        if (last == null || left == null || left.isPositive()) {
+            return null;
+        }
+        Peer leader = Candidates.members(d, view).get(last.holder());
+        Decision request = leader == null ? null : d.askMissing(Rule.PROBE_LEADER, List.of(leader));
+        if (request == null) {
+            ClusterState.probed(
+                    d,
+                    new LeaderProbe(
+                            last.holder(),
+                            d.seen.now(),
+                            d.answerOf(last.holder()) instanceof PeerAnswer.Silent));
+        }
+        return request;
+    }
+
+    /// Shortens a wait so that it ends when the request is due.
+    public static Duration limit(DecisionContext d, Duration wait) {
+        Duration left = dueIn(d);
+        return left != null && left.isPositive() ? DecisionContext.shorter(wait, left) : wait;
+    }
+
+    /// Null if the leader publishes no renewals, or was probed since its last one.
+    private static @Nullable Duration dueIn(DecisionContext d) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        LeaderProbe earlier = d.memory.cluster.leaderProbe();
+        if (last == null || (earlier != null && earlier.endedNanos - last.firstSeenNanos() > 0)) {
+            return null;
+        }
+        return last.ttl()
+                .minus(LeaseMargins.peerTimeout(d.seen.settings().timings()))
+                .minus(LEAD)
+                .minusNanos(d.seen.now() - last.firstSeenNanos());
+    }
+
+    /// Whether this peer was unreachable just before its leader key expired.
+    public static boolean foundUnreachable(DecisionContext d, MemberName peer) {
+        LeaderProbe probe = d.memory.cluster.leaderProbe();
+        Heartbeat last = d.memory.cluster.heartbeat();
+        return probe != null
+                && probe.unreachable
+                && probe.leader.equals(peer)
+                && !d.hasElapsed(probe.endedNanos, VALID)
+                && last != null
+                && last.holder().equals(peer)
+                && last.vanishedNanos() != null
+                && probe.endedNanos - last.firstSeenNanos() > 0;
+    }
+}

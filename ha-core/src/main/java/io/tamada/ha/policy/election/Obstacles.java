@@ -1,0 +1,36 @@
+package io.tamada.ha.policy.election;
+
+import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.recovery.ConnectionRules;
+import io.tamada.ha.policy.recovery.Problems;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// Finds what keeps the local member from being promoted, so that the others do not wait for it.
+public final class Obstacles {
+
+    private Obstacles() {}
+
+    /// @param memory the state left by the last HA cycle
+    public static Set<PromotionObstacle> of(Observation seen, Memory memory) {
+        Set<PromotionObstacle> found = EnumSet.noneOf(PromotionObstacle.class);
+        if (!seen.watchdogHealthy()) {
+            found.add(PromotionObstacle.WATCHDOG);
+        }
+        if (Problems.ofStorage(seen) != null) {
+            found.add(PromotionObstacle.STORAGE);
+        }
+        if (Problems.ofOtherBranch(seen, memory) != null) {
+            found.add(PromotionObstacle.DIVERGED);
+        }
+        if (seen.lease() == null && ConnectionRules.refusesClients(seen)) {
+            found.add(PromotionObstacle.UNRESPONSIVE);
+        }
+        if (seen.lease() == null && memory.election().staysOutAt(seen.now())) {
+            found.add(PromotionObstacle.BACKOFF);
+        }
+        return found;
+    }
+}

@@ -1,0 +1,122 @@
+package io.tamada.ha.policy.election;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.StoreAnswer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Rules that give every promotion its own timeline number, and tell from the DCS which timelines
+/// are the cluster's.
+///
+/// The lease holder reserves the number in `/status` before it is promoted. A higher number
+/// therefore means a later election, even if a leader was lost before it published anything else.
+public final class Timelines {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    private Timelines() {}
+
+    /// @return null once this member holds a reservation
+    public static @Nullable Decision reserve(
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
+        Timeline own = standby.server().timeline();
+        if (own == null) {
+            return null;
+        }
+        int used = Math.max(own.value(), d.seen.data().newestTimeline());
+        used = Math.max(used, Math.max(view.timeline(), view.status().lineage().timeline()));
+        ClusterStatus.Reservation last = view.status().reservation();
+        if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
+            return null;
+        }
+        if (!d.notYet(Rule.RESERVE_TIMELINE)) {
+            return d.holdFor(SOON, Rule.TIMELINE_NOT_RESERVED);
+        }
+        Timeline next = Timeline.of(Math.max(used, reserved(view)) + 1);
+        return d.write(
+                Rule.RESERVE_TIMELINE,
+                new DcsEntry.Status(
+                        view.status().withReservation(new ClusterStatus.Reservation(next, d.me()))),
+                Precondition.whatever(),
+                next);
+    }
+
+    /// Returns the numbers between the standby's timeline and the reserved one.
+    public static List<Timeline> skipped(ClusterView view, LocalPostgres.Standby standby) {
+        Timeline own = standby.server().timeline();
+        return own == null
+                ? List.of()
+                : IntStream.range(own.value() + 1, reserved(view)).mapToObj(Timeline::of).toList();
+    }
+
+    private static int reserved(ClusterView view) {
+        ClusterStatus.Reservation last = view.status().reservation();
+        return last == null ? 0 : last.timeline().value();
+    }
+
+    /// Whether `/status` was written at or after the election that led to this timeline. It then
+    /// does not come from a backup that predates the promotion.
+    static boolean isAnnounced(ClusterView view, int timeline) {
+        return timeline > 0
+                && timeline <= Math.max(reserved(view), view.status().lineage().timeline());
+    }
+
+    /// Whether a member is known to have WAL that is not part of the leader's history.
+    ///
+    /// @param end the end of its WAL; null if unknown
+    public static boolean isOffLeadersBranch(ClusterView view, Lineage lineage, @Nullable Lsn end) {
+        return ofLeader(view).excludes(lineage, end);
+    }
+
+    /// Whether the local data and the leader's use one timeline number for different promotions.
+    /// One of them was elected while the DCS did not know of the other, so either may have
+    /// acknowledged commits.
+    public static boolean conflictsWithLeader(Observation seen) {
+        return seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                && !view.leader().isHeldBy(seen.me().name())
+                && ofLeader(view).conflictsWith(seen.data().lineage());
+    }
+
+    private static Lineage ofLeader(ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        return leader == null ? Lineage.UNKNOWN : leader.lineage();
+    }
+
+    /// Returns the timelines that a standby may follow; empty if the DCS does not show them.
+    public static Set<Timeline> ofCluster(ClusterView view, ClusterSettings settings) {
+        if (settings.isStandbyCluster() || view.status().optime().isZero()) {
+            return Set.of();
+        }
+        Set<Timeline> all = new HashSet<>();
+        all.add(Timeline.of(Math.max(1, view.timeline())));
+        if (view.history() != null) {
+            view.history().switches().forEach(end -> all.add(end.parent()));
+        }
+        view.status().lineage().promotions().forEach(start -> all.add(start.timeline()));
+        if (reserved(view) > 0) {
+            all.add(Timeline.of(reserved(view)));
+        }
+        MemberStatus leader = view.leaderMember();
+        if (leader != null && leader.timeline() != null) {
+            all.add(leader.timeline());
+        }
+        return all;
+    }
+}

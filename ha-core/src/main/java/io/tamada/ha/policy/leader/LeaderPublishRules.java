@@ -1,0 +1,186 @@
+package io.tamada.ha.policy.leader;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.OutdatedDcs;
+import io.tamada.ha.policy.lease.FailsafeListRules;
+import io.tamada.ha.policy.slots.LostSlots;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for publishing the timeline history, WAL positions and failsafe list. The leader writes
+/// each key only when it changes.
+final class LeaderPublishRules {
+
+    private static final DateTimeFormatter WHEN =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSxxx");
+
+    private LeaderPublishRules() {}
+
+    static @Nullable Decision of(DecisionContext d, ClusterView view) {
+        TimelineHistory history = history(d, view);
+        if (history != null && !history.equals(view.history()) && d.notYet(Rule.PUBLISH_HISTORY)) {
+            return d.write(
+                    Rule.PUBLISH_HISTORY, new DcsEntry.History(history), Precondition.whatever());
+        }
+        ClusterStatus status = status(d, view);
+        if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
+            return d.write(
+                    Rule.PUBLISH_STATUS, new DcsEntry.Status(status), Precondition.whatever());
+        }
+        return FailsafeListRules.keep(d, view);
+    }
+
+    // ---- history
+
+    /// Returns the history to publish; null if there is no change.
+    private static @Nullable TimelineHistory history(DecisionContext d, ClusterView view) {
+        if (d.seen.postgres() instanceof LocalPostgres.Standby s && d.standbyCluster()) {
+            return asFollowed(view.history(), s);
+        }
+        if (!(d.seen.postgres() instanceof LocalPostgres.Primary p)
+                || p.server().timeline() == null) {
+            return null;
+        }
+        TimelineHistory stored = view.history();
+        int timeline = p.server().timeline().value();
+        if (timeline == 1) {
+            return stored == null || stored.isEmpty() ? null : TimelineHistory.EMPTY;
+        }
+        if (stored != null
+                && !stored.isEmpty()
+                && view.timeline() == timeline
+                && stored.last().isComplete()
+                && (p.history() == null
+                        || p.history().isEmpty()
+                        || OutdatedDcs.isSame(stored.last(), p.history().last()))) {
+            return null;
+        }
+        return p.history() == null ? null : annotated(d, p.history(), stored);
+    }
+
+    /// A standby cluster follows the timelines of its source. Its own later history was abandoned
+    /// and is removed, because it would exclude all members from the race once the cluster is
+    /// promoted.
+    private static @Nullable TimelineHistory asFollowed(
+            @Nullable TimelineHistory stored, LocalPostgres.Standby leader) {
+        Timeline now = leader.server().timeline();
+        return stored == null || now == null || !leader.isStreaming()
+                ? null
+                : new TimelineHistory(
+                        stored.switches().stream()
+                                .filter(s -> s.parent().value() < now.value())
+                                .toList());
+    }
+
+    /// Adds the details that only the DCS has to the server's history: the time of each switch and
+    /// the promoted member.
+    private static TimelineHistory annotated(
+            DecisionContext d, TimelineHistory local, @Nullable TimelineHistory stored) {
+        List<TimelineHistory.Switch> lines = new ArrayList<>();
+        for (TimelineHistory.Switch line : local.switches()) {
+            boolean newest = line.equals(local.last());
+            TimelineHistory.Switch known = known(stored, line);
+            String time = known != null && known.time() != null ? known.time() : line.time();
+            if (time == null && newest) {
+                time = WHEN.format(d.seen.wall().atOffset(ZoneOffset.UTC));
+            }
+            String leader = known != null ? known.newLeader() : newest ? d.me().value() : null;
+            lines.add(
+                    new TimelineHistory.Switch(
+                            line.parent(), line.at(), line.reason(), time, leader));
+        }
+        int most = d.seen.settings().maxTimelinesHistory();
+        return new TimelineHistory(
+                most > 0 && lines.size() > most
+                        ? lines.subList(lines.size() - most, lines.size())
+                        : lines);
+    }
+
+    private static TimelineHistory.@Nullable Switch known(
+            @Nullable TimelineHistory stored, TimelineHistory.Switch line) {
+        if (stored == null) {
+            return null;
+        }
+        return stored.switches().stream()
+                .filter(s -> s.parent().equals(line.parent()) && s.at().equals(line.at()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    // ---- status
+
+    private static @Nullable ClusterStatus status(DecisionContext d, ClusterView view) {
+        Lsn position =
+                switch (d.seen.postgres()) {
+                    case LocalPostgres.Primary p -> p.position();
+                    case LocalPostgres.Standby s -> s.position();
+                    case LocalPostgres.NoData _,
+                            LocalPostgres.Stopped _,
+                            LocalPostgres.Starting _,
+                            LocalPostgres.Stopping _,
+                            LocalPostgres.Unresponsive _ ->
+                            null;
+                };
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (position == null || server == null) {
+            return null;
+        }
+        // A standby cluster's timelines are those of its source.
+        Lineage lineage = d.standbyCluster() ? Lineage.UNKNOWN : d.seen.data().lineage().recent();
+        if (server.version() < 110_000) {
+            Map<String, Lsn> known = new TreeMap<>();
+            LostSlots.mark(d, view, server, known);
+            return new ClusterStatus(position, known, view.status().retainSlots(), lineage, null);
+        }
+        Map<String, Lsn> slots = new TreeMap<>();
+        server.slots()
+                .forEach((name, facts) -> {
+                    if (facts.position() != null && !facts.synced()) {
+                        slots.put(name, facts.position());
+                    }
+                });
+        LostSlots.mark(d, view, server, slots);
+        slots.put(SlotNames.of(d.me()), position);
+        return new ClusterStatus(position, slots, retained(d, view), lineage, null);
+    }
+
+    /// Returns the slots of members seen within `member_slots_ttl`, excluding permanent slots.
+    private static Set<String> retained(DecisionContext d, ClusterView view) {
+        long ttl = d.seen.settings().memberSlotsTtl().toNanos();
+        if (ttl == 0) {
+            return Set.of();
+        }
+        Map<String, Long> seen = new HashMap<>(d.memory.leader.slotsSeen());
+        view.status().retainSlots().forEach(name -> seen.putIfAbsent(name, d.seen.now()));
+        view.members().values().stream()
+                .filter(m -> !m.tags().noStream())
+                .forEach(m -> seen.put(SlotNames.of(m.name()), d.seen.now()));
+        seen.values().removeIf(at -> d.seen.now() - at > ttl);
+        seen.keySet()
+                .removeIf(name ->
+                        d.seen.settings().permanentSlots().get(name)
+                                instanceof SlotDefinition.Physical);
+        LeaderState.retains(d, seen);
+        return seen.keySet();
+    }
+}

@@ -1,0 +1,63 @@
+package io.tamada.ha.policy.leader;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What this member has done under its lease. It is dropped with the lease.
+///
+/// @param failedPromotions the number of consecutive failed promotions
+/// @param syncBeforeClaim the `/sync` key that it replaced, until it accepts writes
+/// @param isStandbyLeader whether the server was configured as the standby leader
+/// @param slotsSeen when each member was last seen, by slot name
+public record LeaderState(
+        int failedPromotions,
+        @Nullable SyncState syncBeforeClaim,
+        boolean isStandbyLeader,
+        Map<String, Long> slotsSeen) {
+
+    public static final LeaderState NONE = new LeaderState(0, null, false, Map.of());
+
+    public LeaderState {
+        slotsSeen = Map.copyOf(slotsSeen);
+    }
+
+    public static void update(DecisionContext d) {
+        LeaderState s = d.memory.leader;
+        if (d.seen.lease() == null) {
+            d.memory.leader = NONE;
+        } else if (d.seen.postgres() instanceof LocalPostgres.Primary) {
+            d.memory.leader = new LeaderState(0, null, false, s.slotsSeen);
+        } else if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)) {
+            d.memory.leader =
+                    new LeaderState(
+                            s.failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0),
+                            result.succeeded() ? null : s.syncBeforeClaim,
+                            s.isStandbyLeader,
+                            s.slotsSeen);
+        }
+    }
+
+    /// @param before null once the key must not be restored
+    public static void replacesSyncKey(DecisionContext d, @Nullable SyncState before) {
+        LeaderState s = d.memory.leader;
+        d.memory.leader =
+                new LeaderState(s.failedPromotions, before, s.isStandbyLeader, s.slotsSeen);
+    }
+
+    static void followsSource(DecisionContext d, boolean done) {
+        LeaderState s = d.memory.leader;
+        d.memory.leader = new LeaderState(s.failedPromotions, s.syncBeforeClaim, done, s.slotsSeen);
+    }
+
+    static void retains(DecisionContext d, Map<String, Long> slots) {
+        LeaderState s = d.memory.leader;
+        d.memory.leader =
+                new LeaderState(s.failedPromotions, s.syncBeforeClaim, s.isStandbyLeader, slots);
+    }
+}

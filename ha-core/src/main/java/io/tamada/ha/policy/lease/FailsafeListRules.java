@@ -1,0 +1,100 @@
+package io.tamada.ha.policy.lease;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Revision;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Candidates;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Maintains the failsafe list on the leader.
+///
+/// The leader relies only on a list that it wrote under its current lease. Each write is
+/// conditional on the previous revision, so an applied write invalidates all earlier writes with an
+/// unknown result, from any leader. It also proves that the lease was requested under the list that
+/// is still in effect.
+public final class FailsafeListRules {
+
+    private FailsafeListRules() {}
+
+    /// Whether the list is in use: failsafe mode is on, or the last list that requires votes has
+    /// not been withdrawn.
+    static boolean isInForce(DecisionContext d, FailsafeList list) {
+        return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
+    }
+
+    /// A new lease is valid only if the list has not changed since the request and the votes are
+    /// still binding. Otherwise another member may have become the leader and obtained consent in
+    /// between.
+    static @Nullable Decision prove(DecisionContext d, ClusterView view) {
+        Revision asked = d.memory.failsafeList.listWhenAsked();
+        if (asked == null) {
+            return null;
+        }
+        Duration lasts = view.failsafe().value().promise();
+        boolean late = lasts != null && d.hasElapsed(d.memory.lease.askedNanos(), lasts);
+        if (late || !asked.equals(view.failsafe().revision())) {
+            return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
+        }
+        Outcome written = d.outcome(Rule.PUBLISH_FAILSAFE);
+        if (written == null) {
+            return write(d, view);
+        }
+        return written instanceof Outcome.OfWrite(WriteResult.Unknown _)
+                ? d.holdFor(Duration.ofMillis(500), Rule.PUBLISH_FAILSAFE)
+                : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
+    }
+
+    /// Updates the list in every HA cycle to match the members and the configured mode.
+    public static @Nullable Decision keep(DecisionContext d, ClusterView view) {
+        FailsafeList stored = view.failsafe().value();
+        if (!isInForce(d, stored) || !d.notYet(Rule.PUBLISH_FAILSAFE)) {
+            return null;
+        }
+        boolean certain =
+                d.memory.failsafeList.listIsOurs() && d.memory.failsafeList.listInDoubt() == null;
+        return certain && wanted(d, view).equals(stored) ? null : write(d, view);
+    }
+
+    private static Decision write(DecisionContext d, ClusterView view) {
+        FailsafeList list = wanted(d, view);
+        if (d.seen.settings().failsafe() == FailsafeMode.QUORUM && !list.needsVotes()) {
+            d.because(
+                    "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
+        }
+        return d.write(
+                Rule.PUBLISH_FAILSAFE,
+                new DcsEntry.Failsafe(list),
+                Precondition.at(view.failsafe().revision()));
+    }
+
+    /// Returns the list of this member and all members in the view that have a REST API URL.
+    static FailsafeList wanted(DecisionContext d, ClusterView view) {
+        Map<MemberName, String> members = new TreeMap<>();
+        Candidates.members(d, view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
+        members.put(d.me(), d.seen.me().apiUrl());
+        boolean majority =
+                d.seen.settings().failsafe() == FailsafeMode.QUORUM
+                        && !d.standbyCluster()
+                        && members.size() >= FailsafeList.MAJORITY_OF
+                        && members.keySet().stream().allMatch(name -> votes(d, view, name));
+        return new FailsafeList(members, majority ? d.ttl() : null);
+    }
+
+    private static boolean votes(DecisionContext d, ClusterView view, MemberName name) {
+        MemberStatus member = view.member(name);
+        return name.equals(d.me()) || (member != null && member.software() != null);
+    }
+}

@@ -1,0 +1,114 @@
+package io.tamada.ha.policy.lease;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.election.LivePeers;
+import io.tamada.ha.policy.election.OutdatedDcs;
+import io.tamada.ha.policy.leader.LeaderRules;
+import io.tamada.ha.policy.leader.SteppingDown;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Verifies a lease that was acquired without an election against the other members, before the
+/// server accepts writes under it. A leader key with this member's name proves only that it was the
+/// leader when the key was written; the DCS may have been restored since.
+public final class LeaseVerification {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    private LeaseVerification() {}
+
+    /// @return null if the lease may be used
+    public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+        Long since = d.memory.lease.doubtedNanos();
+        if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
+            return null;
+        }
+        LocalPostgres postgres = d.seen.postgres();
+        boolean primary =
+                postgres.mayAcceptWrites()
+                        || (postgres instanceof LocalPostgres.Stopped s
+                                && OutdatedDcs.isPrimaryData(s));
+        if (d.standbyCluster() || !d.permits(Rule.SUPERSEDED)) {
+            LeaseState.trust(d);
+            return null;
+        }
+        if (!primary) {
+            // A previous agent may have requested a promotion, which cannot be cancelled.
+            return postgres.isUp()
+                    ? LeaderRules.stepDown(
+                            d, SteppingDown.Why.LEASE_LOST, Rule.RELEASE_FOR_ELECTION)
+                    : d.release(Rule.RELEASE_FOR_ELECTION, null);
+        }
+        Collection<Peer> peers = Candidates.members(d, view).values();
+        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        if (question != null) {
+            return question;
+        }
+        String objection = objection(d, view, peers);
+        if (objection != null) {
+            return postgres.isUp()
+                    ? LeaderRules.stepDown(
+                            d, SteppingDown.Why.LEASE_LOST, Rule.SUPERSEDED, objection)
+                    : d.release(Rule.SUPERSEDED, null, objection);
+        }
+        List<MemberName> slow =
+                LivePeers.unanswered(d, view, peers)
+                        .filter(MemberStatus::isRunning)
+                        .map(MemberStatus::name)
+                        .toList();
+        if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
+            return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
+        }
+        LeaseState.trust(d);
+        return null;
+    }
+
+    private static @Nullable String objection(
+            DecisionContext d, ClusterView view, Collection<Peer> peers) {
+        Timeline mine = d.seen.postgres().timeline();
+        for (Peer peer : peers) {
+            Timeline theirs = timeline(d, view, peer.name());
+            if (mine != null && theirs != null && theirs.isAfter(mine)) {
+                return peer.name()
+                        + " is on timeline "
+                        + theirs
+                        + ", the local timeline is "
+                        + mine;
+            }
+            if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                    && !a.hasDiverged()
+                    && a.lineage().conflictsWith(d.seen.data().lineage())) {
+                return peer.name() + " has the same timeline number from another promotion";
+            }
+            if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
+                    && !a.inRecovery()
+                    && !d.seen.postgres().isUp()) {
+                return peer.name() + " accepts writes";
+            }
+        }
+        return null;
+    }
+
+    /// Returns null for a member that reports that it has diverged. Any other obstacle to its
+    /// promotion leaves its commits valid.
+    private static @Nullable Timeline timeline(
+            DecisionContext d, ClusterView view, MemberName peer) {
+        if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
+            return a.hasDiverged() ? null : a.timeline();
+        }
+        MemberStatus member = view.member(peer);
+        return member == null ? null : member.dataTimeline();
+    }
+}

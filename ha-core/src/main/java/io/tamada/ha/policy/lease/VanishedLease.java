@@ -1,0 +1,141 @@
+package io.tamada.ha.policy.lease;
+
+import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.election.Heartbeat;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Handles a leader key that disappears before lease expiry, because it was deleted, its lease was
+/// revoked or its session was terminated. The holder may not notice and may keep accepting writes.
+///
+/// The holder therefore publishes each renewal in its member key. Candidates wait until the last
+/// renewal must have expired, unless the holder reports that it has stopped. After a normal expiry
+/// that time has already passed.
+public final class VanishedLease {
+
+    private static final Duration SOON = Duration.ofMillis(100);
+
+    private VanishedLease() {}
+
+    /// Returns until when this primary may keep running if its key disappears; 0 for never.
+    static long grace(DecisionContext d, ClusterView view) {
+        long until = d.memory.lease.graceUntilNanos();
+        HeldLease lease = d.seen.lease();
+        boolean stays = d.memory.steppingDown == null;
+        if (lease != null && view.leader().isHeldBy(d.me())) {
+            until = isPublished(d.seen) && allOthersWait(d, view) && stays ? lease.edgeNanos() : 0;
+        } else if (lease == null && (d.anotherLeads(view) || !stays)) {
+            until = 0;
+        }
+        return d.seen.postgres().mayAcceptWrites() && until - d.seen.now() > 0 ? until : 0;
+    }
+
+    /// Whether renewals are published. If each member measures the ttl itself, no lease can end
+    /// early.
+    public static boolean isPublished(Observation seen) {
+        return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
+    }
+
+    /// Patroni and earlier releases acquire a free key immediately.
+    private static boolean allOthersWait(DecisionContext d, ClusterView view) {
+        return Stream.concat(
+                        view.members().keySet().stream(),
+                        view.failsafe().value().members().keySet().stream())
+                .filter(name -> !name.equals(d.me()))
+                .map(view::member)
+                .allMatch(member -> member != null && member.waitsForLease());
+    }
+
+    public static @Nullable Heartbeat heartbeat(DecisionContext d, ClusterView view) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        long now = d.seen.now();
+        MemberName holder = view.isLeaderless() && last != null ? last.holder() : view.leaderName();
+        if (holder == null || holder.equals(d.me())) {
+            return null;
+        }
+        MemberStatus member = view.member(holder);
+        Heartbeat known = last != null && last.holder().equals(holder) ? last : null;
+        if (member != null) {
+            String renewal = member.leaseRenewal();
+            if (renewal == null) {
+                return null;
+            }
+            if (known == null || !known.renewal().equals(renewal)) {
+                known = new Heartbeat(holder, renewal, member.leaseTtl(), now, now, null);
+            }
+        }
+        if (known == null) {
+            return null;
+        }
+        return view.isLeaderless()
+                ? new Heartbeat(
+                        holder,
+                        known.renewal(),
+                        known.ttl(),
+                        known.firstSeenNanos(),
+                        known.lastSeenNanos(),
+                        Objects.requireNonNullElse(known.vanishedNanos(), now))
+                : new Heartbeat(
+                        holder, known.renewal(), known.ttl(), known.firstSeenNanos(), now, null);
+    }
+
+    /// Makes a candidate wait before it stops its WAL receiver, because the holder's commits may be
+    /// waiting for that receiver.
+    ///
+    /// @return null if the election may start
+    public static @Nullable Decision await(
+            DecisionContext d, ClusterView view, @Nullable FailoverRequest request) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        if (last == null) {
+            return null;
+        }
+        MemberStatus holder = view.member(last.holder());
+        boolean handsOver = request != null && holder != null && !holder.isRunning();
+        Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
+        if (handsOver || !left.isPositive()) {
+            return null;
+        }
+        // Election timeouts are measured from the start of the election.
+        ElectionState.racesSince(d, d.seen.now());
+        return d.holdFor(
+                DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
+                Rule.WAIT_FOR_LEASE_END,
+                last.holder());
+    }
+
+    /// Returns the latest time by which the holder's lease guard has stopped its server.
+    private static long endNanos(DecisionContext d, Heartbeat last) {
+        long vanished = Objects.requireNonNullElse(last.vanishedNanos(), d.seen.now());
+        long margin = LeaseMargins.stop(last.ttl()).toNanos();
+        long overdue = vanished - last.nextNanos();
+        // A renewal may have been missed if it was just due, or if this member was not reading the
+        // DCS.
+        boolean justDue = overdue >= 0 && overdue < last.ttl().toNanos() / 4;
+        boolean blind = vanished - last.lastSeenNanos() > d.loopWait().toNanos() + margin;
+        return (justDue || blind ? vanished : last.firstSeenNanos())
+                + last.ttl().minus(LeaseMargins.GUARD).toNanos();
+    }
+
+    /// Handles a primary that has just failed to reacquire its key.
+    ///
+    /// @return null if it must stop
+    public static @Nullable Decision tryAgain(DecisionContext d) {
+        long until = d.memory.lease.graceUntilNanos();
+        return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos()
+                ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)
+                : null;
+    }
+}

@@ -1,0 +1,236 @@
+package io.tamada.ha.policy.recovery;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.slots.LostSlots;
+import io.tamada.ha.policy.standby.MissingWalRules;
+import io.tamada.ha.policy.sync.ApplicationNameConflicts;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the problems of the local data and server.
+public final class Problems {
+
+    private Problems() {}
+
+    /// Returns the problem of a failed reinitialization that left the old data in place.
+    public static Problem ofFailedCopy(Observation seen, String problem) {
+        return AlarmCode.REINIT_FAILED.problem(
+                MemberStatus.NOT_COPIED + " (" + problem + ")",
+                "fix the cause, then run: " + reinit(seen));
+    }
+
+    /// Returns the problem of a failed copy into an empty data directory.
+    public static Problem ofMissingCopy(String problem) {
+        return AlarmCode.CLONE_FAILED.problem(
+                "there is no data, because creating the replica failed (" + problem + ")",
+                "fix the cause, and the agent will retry automatically");
+    }
+
+    /// Returns the problems that the agent will not resolve by itself, causes first.
+    ///
+    /// @param memory the state left by the last HA cycle
+    public static List<Problem> of(Observation seen, Memory memory) {
+        return Stream.of(
+                        ofStorage(seen),
+                        seen.data().interrupted() == DataFacts.Interrupted.REWIND
+                                        && !(seen.task() instanceof TaskView.Running)
+                                ? ofInterruptedRewind(seen)
+                                : seen.lease() == null ? of(seen, memory.rewind()) : null,
+                        ofServer(seen),
+                        LostSlots.problem(seen),
+                        ApplicationNameConflicts.problem(seen, memory.replication().senders()),
+                        ofMissingWal(seen, memory.standby().clonedForWalNanos()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static Problem ofInterruptedRewind(Observation seen) {
+        return AlarmCode.REWIND_INTERRUPTED.problem(
+                "pg_rewind was interrupted and left the data inconsistent",
+                mayCloneAfterFailure(seen)
+                        ? "make sure that a leader is running, and the agent will replace the data automatically"
+                        : "replace it with: " + reinit(seen));
+    }
+
+    /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
+    private static @Nullable Problem ofServer(Observation seen) {
+        if (seen.postgres() instanceof LocalPostgres.NoData(String problem) && problem != null) {
+            return AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                    problem, "check postgresql.data_dir and its volume");
+        }
+        return seen.postgres() instanceof LocalPostgres.Stopped stopped
+                        && stopped.lastFailure() != null
+                ? AlarmCode.START_FAILED.problem(
+                        "PostgreSQL does not start: " + stopped.lastFailure(),
+                        "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
+                : null;
+    }
+
+    /// Returns the problem of missing WAL; null if none is missing.
+    ///
+    /// @param clonedNanos when the member was last reinitialized for this reason; null for never
+    public static @Nullable Problem ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
+        MissingWal missing = seen.missingWal();
+        if (missing == null) {
+            return null;
+        }
+        String remedy =
+                seen.lease() != null
+                        ? "reinitialize another member of this standby cluster and switch over to it"
+                        : MissingWalRules.mayClone(seen, clonedNanos)
+                                ? "wait for the agent to reinitialize this member automatically, or run: "
+                                        + reinit(seen)
+                                : "reinitialize this member with: " + reinit(seen);
+        return AlarmCode.WAL_MISSING.problem(missing.problem(), remedy);
+    }
+
+    /// Detects data that has diverged from the last leader although the timeline numbers do not
+    /// show it. Promoting this member would lose commits that the leader acknowledged, so only an
+    /// operator may do so.
+    ///
+    /// @param memory the state left by the last HA cycle
+    /// @return null if no such divergence is known
+    public static @Nullable String ofOtherBranch(Observation seen, Memory memory) {
+        return ofOtherBranch(seen, memory.rewind(), memory.cluster().lastHealthy());
+    }
+
+    public static @Nullable String ofOtherBranch(
+            Observation seen, RewindState state, @Nullable ClusterView last) {
+        boolean diverged =
+                state instanceof RewindState.Needed || state instanceof RewindState.Failed;
+        LocalPostgres.Server server = seen.postgres().running();
+        if (!diverged || last == null || server == null || seen.settings().isStandbyCluster()) {
+            return null;
+        }
+        MemberStatus me = last.member(seen.me().name());
+        MemberStatus leader = last.leaderMember();
+        // A member that has streamed from the leader since then has its data, whatever was found
+        // earlier. A member that cannot be rewound was never pointed at the leader, and may be
+        // streaming from another diverged member.
+        boolean followed =
+                me != null && "streaming".equals(me.replicationState()) && !state.isForGood();
+        if (followed || leader == null || seen.me().name().equals(leader.name())) {
+            return null;
+        }
+        Timeline ours = server.timeline();
+        Timeline theirs = leader.timeline();
+        return ours == null || theirs == null || ours.isBefore(theirs)
+                ? null
+                : "the local data has diverged from " + leader.name() + ", the last leader";
+    }
+
+    /// Returns the storage problem; null if the storage is usable.
+    public static @Nullable Problem ofStorage(Observation seen) {
+        StorageFault fault = seen.storage();
+        return fault != null && fault.isCertain(seen.settings().timings().ttl())
+                ? AlarmCode.STORAGE_FAULT.problem(
+                        fault.problem(), "repair the storage, and the member rejoins")
+                : null;
+    }
+
+    public static @Nullable Problem of(Observation seen, RewindState state) {
+        return switch (state) {
+            case RewindState.Needed _ when isOnLaterTimeline(seen) ->
+                    AlarmCode.DATA_ON_LATER_TIMELINE.problem(
+                            "the data is on a later timeline than the leader and was kept",
+                            "if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
+                                    + reinit(seen));
+            case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
+                    mayCloneUnrewindable(seen)
+                            ? null
+                            : diverged(
+                                    seen,
+                                    " ("
+                                            + reason
+                                            + "), and pg_rewind cannot detect the divergence");
+            case RewindState.Needed(String reason, _) ->
+                    canRewind(seen) || mayCloneDiverged(seen)
+                            ? null
+                            : diverged(
+                                    seen,
+                                    " ("
+                                            + reason
+                                            + "), and cannot be rewound: "
+                                            + obstacle(seen.me()));
+            case RewindState.Failed(String problem) ->
+                    mayCloneAfterFailure(seen)
+                            ? null
+                            : diverged(seen, ", and pg_rewind failed (" + problem + ")");
+            default -> null;
+        };
+    }
+
+    private static Problem diverged(Observation seen, String detail) {
+        return AlarmCode.DATA_DIVERGED.problem(
+                MemberStatus.DIVERGED + " from the leader's" + detail,
+                "save any data you need, then reinitialize this member with: " + reinit(seen));
+    }
+
+    /// A failover never returns to an earlier timeline, so the leader may be the member that is
+    /// wrong.
+    static boolean isOnLaterTimeline(Observation seen) {
+        MemberStatus leader =
+                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
+                        ? view.leaderMember()
+                        : null;
+        Timeline theirs = leader == null || !leader.isPrimary() ? null : leader.timeline();
+        Timeline mine = seen.postgres().timeline();
+        return theirs != null && mine != null && mine.isAfter(theirs);
+    }
+
+    private static String obstacle(MemberSettings me) {
+        return me.useRewind()
+                ? "neither wal_log_hints nor data checksums are enabled"
+                : "postgresql.use_pg_rewind is off";
+    }
+
+    private static String reinit(Observation seen) {
+        return "tamadactl reinit CLUSTER " + seen.me().name();
+    }
+
+    static boolean canRewind(Observation seen) {
+        return seen.me().useRewind() && isRewindable(seen.postgres());
+    }
+
+    private static boolean isRewindable(LocalPostgres postgres) {
+        LocalPostgres.Server server = postgres.running();
+        if (server != null) {
+            return server.rewindable();
+        }
+        ControlData control = postgres.control();
+        return control != null && control.rewindable();
+    }
+
+    // ---- options that allow replacing the data automatically
+
+    static boolean mayCloneDiverged(Observation seen) {
+        return seen.me().removeDataOnDivergedTimelines() && !seen.settings().isStandbyCluster();
+    }
+
+    static boolean mayCloneUnrewindable(Observation seen) {
+        return mayCloneAfterFailure(seen)
+                && !seen.settings().isStandbyCluster()
+                && !Timelines.conflictsWithLeader(seen);
+    }
+
+    public static boolean mayCloneAfterFailure(Observation seen) {
+        return seen.me().removeDataOnRewindFailure() || seen.me().removeDataOnDivergedTimelines();
+    }
+}

@@ -1,0 +1,199 @@
+package io.tamada.ha.policy.recovery;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for local data that may have diverged from the leader: compare, then rewind, reinitialize
+/// or raise an alarm.
+public final class RewindRules {
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    private static final Duration PROMOTION = Duration.ofSeconds(15);
+    private static final Duration USUAL_PROMOTION = Duration.ofSeconds(2);
+    private static final Duration VERY_SOON = Duration.ofMillis(200);
+
+    private RewindRules() {}
+
+    /// @return null if the member may follow the leader
+    public static @Nullable Decision decide(
+            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
+        Upstream source = Upstreams.authority(d, view, leader);
+        if (source.isNone()) {
+            return d.memory.rewind instanceof RewindState.Needed needed && needed.isForGood()
+                    ? refuseToFollow(d, needed.reason())
+                    : null;
+        }
+        if (d.memory.rewind instanceof RewindState.Check) {
+            Decision undecided = compare(d, view, source);
+            if (undecided != null) {
+                return undecided;
+            }
+        }
+        return switch (d.memory.rewind) {
+            case RewindState.Needed needed -> repair(d, view, source, needed);
+            case RewindState.Failed(String problem) -> afterFailure(d, source, problem);
+            case RewindState.Unsuspected _,
+                    RewindState.Check _,
+                    RewindState.NotNeeded _,
+                    RewindState.Rewound _ ->
+                    null;
+        };
+    }
+
+    private static @Nullable Decision compare(
+            DecisionContext d, ClusterView view, Upstream source) {
+        if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
+            // The source cluster is known only by its archive, so there is no server to compare
+            // with or wait for.
+            RewindState.trust(d);
+            return null;
+        }
+        if (!canAnswer(view, source)) {
+            return waitForLeader(d);
+        }
+        if (Timelines.conflictsWithLeader(d.seen)) {
+            RewindState.found(
+                    d,
+                    new RewindState.Needed(
+                            "the same timeline number comes from different promotions", false));
+            return null;
+        }
+        if (!source.equals(d.seen.evidence().compared())) {
+            return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
+        }
+        return switch (d.seen.evidence().divergence()) {
+            case Divergence.None _ -> {
+                RewindState.found(d, new RewindState.NotNeeded());
+                yield null;
+            }
+            case Divergence.Diverged(String reason, boolean rewindable) -> {
+                RewindState.found(
+                        d,
+                        new RewindState.Needed(
+                                reason, rewindable && !Problems.isOnLaterTimeline(d.seen)));
+                yield null;
+            }
+            case Divergence.Undecided(String problem) -> undecided(d, problem);
+            case null -> undecided(d, "no response");
+        };
+    }
+
+    /// The standby may start. It can be compared afterwards, and is harmless until then.
+    private static @Nullable Decision undecided(DecisionContext d, String problem) {
+        d.because("cannot determine whether the data has diverged: " + problem);
+        return null;
+    }
+
+    /// A stopped server waits for a limited time, because a rewind would have to stop it again. It
+    /// then starts without an upstream, so that it serves reads and can take over if the promotion
+    /// fails.
+    private static @Nullable Decision waitForLeader(DecisionContext d) {
+        String problem = "the leader is not running as a primary yet";
+        d.because("cannot determine whether the data has diverged: " + problem);
+        Long since = d.memory.waits.waiting();
+        return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION)
+                ? null
+                : d.holdFor(
+                        d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON,
+                        Rule.DIVERGENCE_UNKNOWN,
+                        problem);
+    }
+
+    public static boolean canAnswer(ClusterView view, Upstream source) {
+        if (!(source instanceof Upstream.Member(MemberName name, _))) {
+            return true;
+        }
+        MemberStatus leader = view.member(name);
+        return leader != null && leader.isPrimary() && leader.isRunning();
+    }
+
+    private static @Nullable Decision repair(
+            DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
+        String reason = needed.reason();
+        if (Problems.isOnLaterTimeline(d.seen)) {
+            alarm(d);
+            return d.hold(Rule.NEWER_TIMELINE_KEPT);
+        }
+        if (needed.isForGood()) {
+            return sameNumberedBranch(d, source, reason);
+        }
+        if (Problems.canRewind(d.seen)) {
+            if (d.seen.task()
+                    instanceof
+                    TaskView.Ended(PostgresTask.Rewind _, TaskResult.Failed(String problem, _))) {
+                return d.hold(Rule.REWIND_FAILED, problem);
+            }
+            if (source instanceof Upstream.Member(MemberName name, _)
+                    && !hasCheckpointed(view.member(name))) {
+                return d.holdFor(SOON, Rule.WAIT_FOR_LEADER_CHECKPOINT, name);
+            }
+            return d.begin(Rule.REWIND, new PostgresTask.Rewind(source), reason);
+        }
+        if (Problems.mayCloneDiverged(d.seen)) {
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
+        }
+        alarm(d);
+        return null;
+    }
+
+    /// PostgreSQL compares timelines by number. It would neither rewind nor refuse to stream, and
+    /// would corrupt the data. This member must therefore be reinitialized before it follows the
+    /// leader.
+    private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
+        if (Problems.mayCloneUnrewindable(d.seen)) {
+            return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
+        }
+        return refuseToFollow(d, reason);
+    }
+
+    private static Decision refuseToFollow(DecisionContext d, String reason) {
+        alarm(d);
+        return d.hold(Rule.DIVERGED_FOR_GOOD, reason);
+    }
+
+    private static @Nullable Decision afterFailure(
+            DecisionContext d, Upstream source, String problem) {
+        if (Problems.mayCloneAfterFailure(d.seen)) {
+            return reinitialize(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
+        }
+        alarm(d);
+        return null;
+    }
+
+    /// If the source has just refused a copy, the retry waits for a later HA cycle.
+    public static Decision reinitialize(
+            DecisionContext d, Rule rule, Upstream source, String reason) {
+        String refusal = d.copyFailedNow();
+        return refusal == null
+                ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
+                : d.hold(Rule.CLONE_FAILED, refusal);
+    }
+
+    /// Before its first checkpoint a promoted leader's control file still shows the old timeline.
+    private static boolean hasCheckpointed(@Nullable MemberStatus leader) {
+        return leader == null || !Boolean.FALSE.equals(leader.checkpointAfterPromote());
+    }
+
+    private static void alarm(DecisionContext d) {
+        Problem alarm = Problems.of(d.seen, d.memory.rewind);
+        if (alarm != null) {
+            d.because("ALARM: " + alarm.text());
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.tamada.ha.policy.recovery;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
+
+/// What is known about whether the local data can follow the leader.
+public sealed interface RewindState {
+
+    /// There is no sign of divergence.
+    record Unsuspected() implements RewindState {}
+
+    /// The data must be compared with the leader.
+    record Check() implements RewindState {}
+
+    /// The data has diverged.
+    record Needed(String reason, boolean rewindable) implements RewindState {}
+
+    /// The data was compared and can follow the leader.
+    record NotNeeded() implements RewindState {}
+
+    /// `pg_rewind` succeeded.
+    record Rewound() implements RewindState {}
+
+    /// `pg_rewind` failed permanently.
+    record Failed(String problem) implements RewindState {}
+
+    /// Whether a comparison or a rewind is required before streaming.
+    default boolean isPending() {
+        return this instanceof Check || this instanceof Needed;
+    }
+
+    /// Whether the data is on another branch with the same timeline number as the cluster. A
+    /// comparison of timeline numbers and positions cannot detect this.
+    default boolean isForGood() {
+        return this instanceof Needed(_, boolean rewindable) && !rewindable;
+    }
+
+    default boolean wasExecuted() {
+        return this instanceof Rewound || this instanceof Failed;
+    }
+
+    /// The data may have WAL that the next leader lacks.
+    static void suspect(DecisionContext d) {
+        found(d, new Check());
+    }
+
+    /// The data is new, or is that of the next leader.
+    static void trust(DecisionContext d) {
+        found(d, new Unsuspected());
+    }
+
+    static void found(DecisionContext d, RewindState state) {
+        d.memory.rewind = state;
+    }
+
+    /// Forgets a rewind once the standby streams, and everything after a pause, in which the
+    /// operator may have replaced the data.
+    static void beginCycle(DecisionContext d) {
+        boolean streams = d.seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
+        if ((streams && d.memory.rewind.wasExecuted())
+                || (d.memory.agent.wasPaused() && !d.paused())) {
+            trust(d);
+        }
+    }
+
+    static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
+        if (task instanceof PostgresTask.CrashRecovery) {
+            suspect(d);
+        } else if (StartState.isCopy(task) && !keptData(d, result)) {
+            trust(d);
+        } else if (task instanceof PostgresTask.Rewind && result.succeeded()) {
+            found(d, new Rewound());
+        } else if (task instanceof PostgresTask.Rewind
+                && result instanceof TaskResult.Failed(String problem, boolean retry)
+                && !retry) {
+            found(d, new Failed(problem));
+        }
+    }
+
+    /// Whether a copy was refused, so that the old data and its known state remain.
+    static boolean keptData(DecisionContext d, TaskResult copy) {
+        return !copy.succeeded() && !(d.seen.postgres() instanceof LocalPostgres.NoData);
+    }
+}

@@ -1,0 +1,137 @@
+package io.tamada.ha.policy.slots;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.standby.StandbyState;
+import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.SlotPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Copies permanent logical slots to a standby, which needs them before it is promoted. A standby
+/// cannot create them, so they are copied from the leader, which requires a restart.
+public final class LogicalSlots {
+
+    /// The maximum interval between two copies of a slot that keeps becoming unusable.
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+
+    private LogicalSlots() {}
+
+    /// @return null if no slot is missing, or slots cannot be copied now
+    public static @Nullable Decision copy(
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
+        MemberStatus leader = primary(d, view);
+        if (leader == null
+                || !d.seen.settings().useSlots()
+                || standby.server().version() < 110_000) {
+            return null;
+        }
+        Set<String> missing = missing(d, view, standby);
+        if (missing.isEmpty() || !d.permits(Rule.COPY_LOGICAL_SLOTS)) {
+            return null;
+        }
+        SlotCopy attempt = attempt(d, missing, standby.server().postmasterStart());
+        SlotCopy last = d.memory.standby.slotCopy();
+        if (last != null && !d.hasElapsed(last.atNanos(), pause(d, attempt))) {
+            d.because(
+                    "logical slots "
+                            + missing
+                            + " are missing; the next attempt to copy them is not due yet");
+            return null;
+        }
+        StandbyState.copiesSlots(d, attempt);
+        return d.begin(
+                Rule.COPY_LOGICAL_SLOTS,
+                new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing),
+                missing,
+                leader.name());
+    }
+
+    private static SlotCopy attempt(
+            DecisionContext d, Set<String> missing, Instant postmasterStart) {
+        SlotCopy last = d.memory.standby.slotCopy();
+        if (last == null || d.hasElapsed(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
+            return new SlotCopy(missing, d.seen.now(), postmasterStart, 0);
+        }
+        Set<String> all = new TreeSet<>(last.slots());
+        boolean anyNew = all.addAll(missing);
+        int restarts = last.restarts() + (last.postmasterStart().equals(postmasterStart) ? 0 : 1);
+        return new SlotCopy(all, d.seen.now(), postmasterStart, anyNew ? 0 : restarts);
+    }
+
+    /// One cycle, increasing with repeated restarts for the same slots.
+    private static Duration pause(DecisionContext d, SlotCopy attempt) {
+        long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
+        return DecisionContext.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
+    }
+
+    /// A copied slot is safe to use only after the leader retains, for this standby, what the copy
+    /// needs.
+    ///
+    /// @return null if all copies are safe, or the leader cannot be queried now
+    public static @Nullable Decision prove(
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
+        Set<String> unproven = new TreeSet<>();
+        standby.server()
+                .slots()
+                .forEach((name, slot) -> {
+                    if (slot.unproven()) {
+                        unproven.add(name);
+                    }
+                });
+        MemberStatus leader = primary(d, view);
+        return leader == null || unproven.isEmpty() || !d.notYet(Rule.PROVE_LOGICAL_SLOTS)
+                ? null
+                : d.operate(
+                        Rule.PROVE_LOGICAL_SLOTS,
+                        new PostgresOrder.ProveSlots(
+                                Upstreams.ofMember(leader),
+                                SlotNames.of(Upstreams.nextToLeader(d, view))),
+                        leader.name(),
+                        unproven);
+    }
+
+    /// Returns the leader if it is another member and runs as a primary; otherwise null.
+    private static @Nullable MemberStatus primary(DecisionContext d, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        boolean runs =
+                leader != null
+                        && !leader.name().equals(d.me())
+                        && leader.isPrimary()
+                        && leader.isRunning()
+                        && leader.connUrl() != null;
+        return runs ? leader : null;
+    }
+
+    /// Returns the slots that the leader lists in `/status` and that are missing or unusable on
+    /// this standby.
+    private static Set<String> missing(
+            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
+        Set<String> names = new TreeSet<>();
+        for (Map.Entry<String, SlotPlan.Wanted> e : SlotPlanner.plan(d, view).wanted().entrySet()) {
+            SlotFacts here = standby.server().slots().get(e.getKey());
+            boolean usable = here != null && !here.lost();
+            if (e.getValue().definition() instanceof SlotDefinition.Logical
+                    && e.getValue().position() != null
+                    && !Lsn.ZERO.equals(e.getValue().position())
+                    && !usable) {
+                names.add(e.getKey());
+            }
+        }
+        return names;
+    }
+}

@@ -1,0 +1,236 @@
+package io.tamada.ha.policy.slots;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotFacts;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.port.SlotPlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Determines which replication slots should exist on this member.
+public final class SlotPlanner {
+
+    private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
+
+    /// Citus creates and drops these slots itself when it moves or splits shards.
+    private static final List<SlotDefinition.Matcher> OF_CITUS =
+            List.of(
+                    new SlotDefinition.Matcher(
+                            "citus_shard_move_slot_*", "logical", null, "pgoutput"),
+                    new SlotDefinition.Matcher(
+                            "citus_shard_split_slot_*", "logical", null, "citus"));
+
+    private SlotPlanner() {}
+
+    public static SlotPlan plan(DecisionContext d, ClusterView view) {
+        Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
+        boolean leads = d.seen.lease() != null;
+        int version = version(d);
+        // The leader needs all slots until another member takes over.
+        boolean noFailover = !leads && d.seen.me().tags().noFailover();
+        boolean keepForAll = version >= 110_000 && !d.seen.settings().memberSlotsTtl().isZero();
+        for (MemberStatus member : view.members().values()) {
+            if (!member.name().equals(d.me()) && !member.tags().noStream()) {
+                memberSlot(d, view, member, leads, keepForAll, noFailover, wanted);
+            }
+        }
+        if (keepForAll && !noFailover) {
+            String own = SlotNames.of(d.me());
+            // An absent member reconnects to the leader, so the leader keeps its slot even though
+            // the slot holds back vacuum.
+            view.status().retainSlots().stream()
+                    .filter(name -> !name.equals(own))
+                    .forEach(name ->
+                            wanted.putIfAbsent(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
+        }
+        if (!noFailover) {
+            permanent(d, view, leads, version, wanted);
+        }
+        List<SlotDefinition.Matcher> ignored = ignored(d);
+        for (String lost : LostSlots.kept(d.seen, view)) {
+            wanted.remove(lost);
+            ignored.add(new SlotDefinition.Matcher(lost, null, null, null));
+        }
+        boolean clean = leads || !view.isLeaderless();
+        return new SlotPlan(wanted, ignored, d.paused(), clean);
+    }
+
+    /// If slots are disabled, the remaining ones must be dropped or they would retain WAL forever.
+    public static SlotPlan noSlots(DecisionContext d) {
+        return new SlotPlan(Map.of(), ignored(d), d.paused(), false);
+    }
+
+    private static List<SlotDefinition.Matcher> ignored(DecisionContext d) {
+        List<SlotDefinition.Matcher> ignored = new ArrayList<>(d.seen.settings().ignoreSlots());
+        ignored.addAll(OF_CITUS);
+        LocalPostgres.Server server = d.seen.postgres().running();
+        if (server != null) {
+            HelperSlots.needed(server.slots(), d.seen.postgres() instanceof LocalPostgres.Standby)
+                    .forEach(name ->
+                            ignored.add(new SlotDefinition.Matcher(name, null, null, null)));
+        }
+        return ignored;
+    }
+
+    private static int version(DecisionContext d) {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        return server == null ? 0 : server.version();
+    }
+
+    private static void memberSlot(
+            DecisionContext d,
+            ClusterView view,
+            MemberStatus member,
+            boolean leads,
+            boolean keepForAll,
+            boolean noFailover,
+            Map<String, SlotPlan.Wanted> wanted) {
+        MemberName from = Upstreams.preferred(view, member.name(), member.tags());
+        boolean fromMe = d.me().equals(from);
+        boolean active =
+                leads
+                        ? from == null || fromMe || view.member(from) == null
+                        : fromMe && !view.leader().isHeldBy(member.name());
+        boolean exists = keepForAll ? !noFailover || fromMe : active;
+        if (!exists) {
+            return;
+        }
+        String slot = SlotNames.of(member.name());
+        Lsn position = view.status().slots().get(slot);
+        if (from != null && member.position() != null) {
+            position = position == null ? member.position() : Lsn.max(position, member.position());
+        }
+        wanted.put(slot, new SlotPlan.Wanted(PHYSICAL, position, active));
+    }
+
+    private static void permanent(
+            DecisionContext d,
+            ClusterView view,
+            boolean leads,
+            int version,
+            Map<String, SlotPlan.Wanted> wanted) {
+        boolean physicalOnly = d.standbyCluster() || (!leads && !chainToPrimary(d, view));
+        String own = SlotNames.of(d.me());
+        String kind = d.standbyCluster() ? "standby" : "primary";
+        new TreeMap<>(d.seen.settings().permanentSlots())
+                .forEach((name, slot) -> {
+                    boolean fits = slot.clusterType() == null || slot.clusterType().equals(kind);
+                    boolean possible =
+                            switch (slot) {
+                                case SlotDefinition.Physical _ -> version >= 110_000 || leads;
+                                case SlotDefinition.Logical _ ->
+                                        !physicalOnly && (version >= 110_000 || leads);
+                            };
+                    if (!fits || !possible || name.equals(own)) {
+                        return;
+                    }
+                    if (leads && slot instanceof SlotDefinition.Logical) {
+                        logicalOnPrimary(d, name, slot, wanted);
+                    } else {
+                        wanted.putIfAbsent(
+                                name,
+                                new SlotPlan.Wanted(slot, view.status().slots().get(name), leads));
+                    }
+                });
+    }
+
+    /// Only a slot without a position is created. An invalidated slot is left out of the plan, so
+    /// it is dropped first unless [LostSlots] keeps it.
+    private static void logicalOnPrimary(
+            DecisionContext d,
+            String name,
+            SlotDefinition slot,
+            Map<String, SlotPlan.Wanted> wanted) {
+        LocalPostgres.Server server = d.seen.postgres().running();
+        SlotFacts local = server == null ? null : server.slots().get(name);
+        if (local == null || !isOfKind(slot, local)) {
+            wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, null, true));
+        } else if (!local.lost()) {
+            wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, local.position(), true));
+        }
+    }
+
+    /// Whether every hop between the primary and this member uses streaming.
+    private static boolean chainToPrimary(DecisionContext d, ClusterView view) {
+        if (d.seen.me().tags().noStream()) {
+            return false;
+        }
+        Set<MemberName> visited = new HashSet<>();
+        MemberName from = Upstreams.preferred(view, d.me(), d.tags());
+        while (from != null) {
+            MemberStatus member = view.member(from);
+            if (member == null) {
+                return true;
+            }
+            if (member.tags().noStream() || !visited.add(from)) {
+                return false;
+            }
+            from = member.tags().replicateFrom();
+        }
+        return true;
+    }
+
+    /// Whether the plan would create, drop or advance nothing, so that no SQL is needed.
+    public static boolean isSatisfied(
+            SlotPlan plan, Map<String, SlotFacts> slots, boolean standby) {
+        if (plan.cleanXmin() && slots.values().stream().anyMatch(s -> s.isLeftover(standby))) {
+            return false;
+        }
+        for (Map.Entry<String, SlotPlan.Wanted> e : plan.wanted().entrySet()) {
+            SlotFacts facts = slots.get(e.getKey());
+            if (facts == null || facts.lost() || !inPlace(plan, e.getValue(), facts)) {
+                return false;
+            }
+        }
+        return slots.entrySet().stream()
+                .allMatch(e ->
+                        plan.wanted().containsKey(e.getKey())
+                                || mayStay(plan, e.getKey(), e.getValue()));
+    }
+
+    private static boolean inPlace(SlotPlan plan, SlotPlan.Wanted wanted, SlotFacts facts) {
+        if (!isOfKind(wanted.definition(), facts)) {
+            return false;
+        }
+        boolean idle = !facts.logical() && !wanted.expectedActive() && !facts.active();
+        if (idle && (facts.position() == null || (plan.cleanXmin() && facts.xmin()))) {
+            return false;
+        }
+        return wanted.expectedActive()
+                || facts.active()
+                || facts.synced()
+                || !isBehind(facts.position(), wanted.position());
+    }
+
+    public static boolean isOfKind(SlotDefinition wanted, SlotFacts facts) {
+        return switch (wanted) {
+            case SlotDefinition.Physical _ -> !facts.logical();
+            case SlotDefinition.Logical(String database, String plugin, _) ->
+                    facts.logical()
+                            && database.equals(facts.database())
+                            && plugin.equals(facts.plugin());
+        };
+    }
+
+    private static boolean isBehind(@Nullable Lsn actual, @Nullable Lsn wanted) {
+        return wanted != null && (actual == null || actual.isBefore(wanted));
+    }
+
+    private static boolean mayStay(SlotPlan plan, String name, SlotFacts facts) {
+        return plan.keepUnknown()
+                || facts.failover()
+                || plan.ignored().stream().anyMatch(m -> m.matches(name, facts));
+    }
+}

@@ -1,0 +1,228 @@
+package io.tamada.ha.policy.standby;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.Situation;
+import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.agent.WaitState;
+import io.tamada.ha.policy.election.ElectionState;
+import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.Timelines;
+import io.tamada.ha.policy.leader.SteppingDown;
+import io.tamada.ha.policy.recovery.RewindRules;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.slots.LogicalSlots;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for when another member is the leader: accept no writes, follow the correct upstream and
+/// detect divergence.
+public final class FollowerRules {
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration VERY_SOON = Duration.ofMillis(200);
+    private static final Duration SETTLING = Duration.ofSeconds(5);
+
+    /// Fences a second primary, before all other follower rules. A server that is shutting down may
+    /// still have clients that write.
+    public @Nullable Decision fence(DecisionContext d, Situation.Following s) {
+        return d.seen.postgres().mayAcceptWrites() && d.permits(Rule.FENCE_STALE_PRIMARY)
+                ? d.fence(Rule.FENCE_STALE_PRIMARY, s.leader())
+                : null;
+    }
+
+    public @Nullable Decision follow(DecisionContext d, Situation.Following s) {
+        return switch (d.seen.postgres()) {
+            case LocalPostgres.Standby standby -> standby(d, s, standby);
+            case LocalPostgres.Starting starting -> starting(d, s, starting);
+            case LocalPostgres.NoData _,
+                    LocalPostgres.Stopped _,
+                    LocalPostgres.Stopping _,
+                    LocalPostgres.Primary _,
+                    LocalPostgres.Unresponsive _ ->
+                    null;
+        };
+    }
+
+    /// A standby that needs more WAL to become consistent would wait forever for an upstream that
+    /// is no longer the leader.
+    private static @Nullable Decision starting(
+            DecisionContext d, Situation.Following s, LocalPostgres.Starting starting) {
+        Upstream wanted = d.upstream(s.view(), s.leader());
+        boolean waitsElsewhere =
+                starting.standby()
+                        && starting.upstream() != null
+                        && !wanted.isNone()
+                        && !wanted.equals(starting.upstream());
+        if (!waitsElsewhere) {
+            return MissingWalRules.decide(d, s.view(), s.leader());
+        }
+        if (d.memory.rewind.isPending() && d.outcome(Rule.FOLLOW) == null) {
+            Decision rewind = RewindRules.decide(d, s.view(), s.leader());
+            if (rewind != null) {
+                return rewind;
+            }
+        }
+        return isUncompared(d, wanted) ? null : repoint(d, wanted);
+    }
+
+    private static @Nullable Decision standby(
+            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
+        ElectionState.positionIsFinal(d, null);
+        SteppingDown.end(d);
+        ElectionState.winsUnder(d, null);
+        StarvedStandby.repair(d, s.view(), s.leader());
+        Upstream wanted = d.upstream(s.view(), s.leader());
+        if (d.paused() && wanted.isNone()) {
+            return null;
+        }
+        suspectNewTimeline(d, s, standby);
+        if (d.memory.rewind.isPending() || d.memory.rewind instanceof RewindState.Failed) {
+            Decision rewind = RewindRules.decide(d, s.view(), s.leader());
+            if (rewind != null) {
+                return rewind;
+            }
+        }
+        if (!wanted.equals(standby.upstream())) {
+            return isUncompared(d, wanted)
+                    ? d.holdFor(
+                            SOON,
+                            Rule.DIVERGENCE_UNKNOWN,
+                            "timelines must be compared before streaming starts")
+                    : repoint(d, wanted);
+        }
+        if (standby.replayPaused()
+                && standby.server().version() >= 140_000
+                && d.permits(Rule.RESUME_REPLAY)
+                && d.notYet(Rule.RESUME_REPLAY)) {
+            return d.operate(Rule.RESUME_REPLAY, new PostgresOrder.ResumeReplay());
+        }
+        return MissingWalRules.decide(d, s.view(), s.leader());
+    }
+
+    /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
+    /// streaming does not start.
+    private static void suspectNewTimeline(
+            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
+        if ((standby.isStreaming() && !Timelines.conflictsWithLeader(d.seen))
+                || d.memory.rewind.isPending()
+                || d.memory.rewind instanceof RewindState.Failed) {
+            return;
+        }
+        MemberStatus leader = s.view().member(s.leader());
+        boolean newer =
+                leader != null
+                        && leader.timeline() != null
+                        && standby.server().timeline() != null
+                        && leader.timeline().isAfter(standby.server().timeline());
+        // Streaming would mix two branches, and the leader's key shows this before its promotion.
+        boolean elsewhere =
+                Timelines.isOffLeadersBranch(s.view(), d.seen.data().lineage(), standby.position());
+        boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
+        if (newer || elsewhere || (unchecked && leader != null && leader.isPrimary())) {
+            RewindState.suspect(d);
+        }
+    }
+
+    /// Whether a required comparison is still pending. With equal timeline numbers, PostgreSQL
+    /// would stream WAL from another branch into the local data. Members of a standby cluster are
+    /// exempt, because they are compared with the source cluster, which may never respond.
+    public static boolean isUncompared(DecisionContext d, Upstream wanted) {
+        return wanted instanceof Upstream.Member
+                && !d.standbyCluster()
+                && d.memory.rewind instanceof RewindState.Check
+                && d.outcome(Rule.FOLLOW) == null;
+    }
+
+    public static @Nullable Decision repoint(DecisionContext d, Upstream wanted) {
+        Object name =
+                wanted instanceof Upstream.Member(MemberName n, _)
+                        ? n
+                        : wanted.isNone() ? "none" : "the remote source";
+        Outcome tried = d.outcome(Rule.FOLLOW);
+        if (tried == null) {
+            if (!(d.memory.rewind instanceof RewindState.Needed)) {
+                RewindState.suspect(d);
+            }
+            return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
+        }
+        if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart(String why))) {
+            d.because("a reload is not sufficient: " + why);
+            return d.begin(
+                    Rule.FOLLOW_BY_RESTART,
+                    new PostgresTask.Restart(wanted, d.startTimeout()),
+                    name);
+        }
+        if (tried instanceof Outcome.OfOrder(OrderResult.Failed(String problem))) {
+            d.because("changing the upstream to " + name + " failed: " + problem);
+        }
+        return null;
+    }
+
+    /// The routine work of a standby in every HA cycle, if no other rule applies.
+    public Decision routine(DecisionContext d, Situation.Following s) {
+        if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return d.seen.postgres().mayAcceptWrites()
+                    ? d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE)
+                    : d.holdFor(SOON, Rule.NOT_READY_TO_FOLLOW);
+        }
+        Decision duty = CommonRules.perform(d, s.view());
+        if (duty != null) {
+            return duty;
+        }
+        Decision slots = LogicalSlots.copy(d, s.view(), standby);
+        if (slots != null) {
+            return slots;
+        }
+        Decision proof = LogicalSlots.prove(d, s.view(), standby);
+        if (proof != null) {
+            return proof;
+        }
+        if (s.leader().equals(d.me()) && !d.paused()) {
+            return d.hold(Rule.LEASE_NOT_REGAINED);
+        }
+        Decision probe = LeaderProbe.decide(d, s.view());
+        if (probe != null) {
+            return probe;
+        }
+        Duration next = LeaderProbe.limit(d, nextCycleDelay(d, isSettled(d, s.view(), s.leader())));
+        return d.standbyCluster()
+                ? d.holdFor(next, Rule.FOLLOWS_STANDBY_LEADER, s.leader())
+                : d.holdFor(next, Rule.FOLLOWS, s.leader());
+    }
+
+    /// After a change the member runs cycles more often, so that other members see the result
+    /// quickly.
+    private static Duration nextCycleDelay(DecisionContext d, boolean settled) {
+        WaitState.settles(d, settled);
+        return settled
+                ? d.loopWait()
+                : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
+    }
+
+    /// Whether the standby streams on the leader's timeline, or has no upstream.
+    private static boolean isSettled(DecisionContext d, ClusterView view, MemberName leader) {
+        if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
+                || d.upstream(view, leader).isNone()) {
+            return true;
+        }
+        MemberStatus leading = view.member(leader);
+        boolean promoted = leading == null || leading.isPrimary() || d.standbyCluster();
+        Timeline theirs = leading == null ? null : leading.timeline();
+        Timeline mine = standby.server().timeline();
+        return standby.isStreaming()
+                && promoted
+                && (theirs == null || mine == null || !mine.isBefore(theirs));
+    }
+}

@@ -1,0 +1,116 @@
+package io.tamada.ha.policy.standby;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.MissingWal;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.recovery.RewindRules;
+import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for a standby whose required WAL has been removed, which only a reinitialization can fix.
+/// It is reinitialized only if the configuration allows it, one member at a time, and never if its
+/// data may be needed.
+public final class MissingWalRules {
+
+    /// An archive may still supply WAL that the upstream has removed.
+    private static final Duration ARCHIVE = Duration.ofMinutes(10);
+
+    /// If WAL is missing again this soon, another reinitialization would not help.
+    private static final Duration AGAIN = Duration.ofHours(1);
+
+    private MissingWalRules() {}
+
+    /// @return null if the data is kept
+    static @Nullable Decision decide(DecisionContext d, ClusterView view, MemberName leader) {
+        MissingWal missing = d.seen.missingWal();
+        if (missing == null
+                || !d.permits(Rule.CLONE_FOR_MISSING_WAL)
+                || !mayClone(d.seen, d.memory.standby.clonedForWalNanos())) {
+            return null;
+        }
+        Decision comparison = compared(d, view, leader);
+        if (comparison != null) {
+            return comparison;
+        }
+        String obstacle = obstacle(d, view, leader, missing);
+        if (obstacle != null) {
+            d.because("postponing reinitialization: " + obstacle);
+            return null;
+        }
+        String refusal = d.copyFailedNow();
+        if (refusal != null) {
+            d.because("postponing reinitialization: " + refusal);
+            return null;
+        }
+        StandbyState.clonesForWal(d, d.seen.now());
+        return d.begin(
+                Rule.CLONE_FOR_MISSING_WAL,
+                new PostgresTask.Reinitialize(Upstreams.cloneSource(d, view, leader), false),
+                missing.problem());
+    }
+
+    /// Whether the configuration allows replacing the data, and it was not replaced recently.
+    ///
+    /// @param clonedNanos when it was last replaced
+    public static boolean mayClone(Observation seen, @Nullable Long clonedNanos) {
+        return seen.me().removeDataOnMissingWal()
+                && seen.lease() == null
+                && (clonedNanos == null || seen.now() - clonedNanos >= AGAIN.toNanos());
+    }
+
+    /// Diverged data may contain the only copy of some commits, and has its own rules.
+    private static @Nullable Decision compared(
+            DecisionContext d, ClusterView view, MemberName leader) {
+        if (d.memory.rewind instanceof RewindState.Unsuspected) {
+            RewindState.suspect(d);
+        }
+        return d.memory.rewind.isPending() ? RewindRules.decide(d, view, leader) : null;
+    }
+
+    /// Returns why the data must be kept for now; null if it may be replaced.
+    private static @Nullable String obstacle(
+            DecisionContext d, ClusterView view, MemberName leader, MissingWal missing) {
+        Duration timeout = missing.archive() ? ARCHIVE : d.ttl();
+        if (missing.elapsed().compareTo(timeout) < 0) {
+            return "waiting up to " + timeout.toSeconds() + " s for the WAL to become available";
+        }
+        if (!(d.memory.rewind instanceof RewindState.NotNeeded)
+                && !(d.memory.rewind instanceof RewindState.Rewound)) {
+            return "it is not known whether the leader has all local commits";
+        }
+        MemberStatus source = view.member(leader);
+        if (source == null || !source.isRunning() || source.connUrl() == null) {
+            return "the leader is not running";
+        }
+        if (Candidates.syncActive(d, view) && view.sync().value().includes(d.me())) {
+            return "this member is a synchronous standby and may be needed";
+        }
+        return others(d, view);
+    }
+
+    /// Members are reinitialized one at a time, in name order. Each publishes that it lacks WAL for
+    /// one ttl before it starts, so members that start later know about it.
+    private static @Nullable String others(DecisionContext d, ClusterView view) {
+        for (MemberStatus other : view.members().values()) {
+            boolean goesFirst =
+                    other.lacksWal()
+                            && (other.name().compareTo(d.me()) < 0
+                                    || other.state().equals(PostgresState.STOPPING.text())
+                                    || other.state().equals(PostgresState.STOPPED.text()));
+            if (!other.name().equals(d.me())
+                    && (goesFirst || other.state().equals(PostgresState.CREATING_REPLICA.text()))) {
+                return other.name() + " is reinitialized first";
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,135 @@
+package io.tamada.ha.policy.standby;
+
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.agent.Waits;
+import io.tamada.ha.policy.recovery.RewindState;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Handles a standby that receives no WAL, for any reason: compares timelines again, bypasses a
+/// failing `replicatefrom` member and raises an alarm.
+public final class StarvedStandby {
+
+    private static final Duration REPAIR_EVERY = Duration.ofSeconds(10);
+
+    /// How long a `replicatefrom` member that looks healthy but sends no WAL is bypassed.
+    private static final Duration BYPASS = Duration.ofMinutes(5);
+
+    private StarvedStandby() {}
+
+    static StreamMemory remembered(DecisionContext d) {
+        StreamMemory before = d.memory.standby.stream();
+        if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return StreamMemory.NONE.bypassing(before.bypassUntilNanos());
+        }
+        boolean starved = standby.position().equals(before.position()) && expectsWal(d, standby);
+        return starved && before.starvedSinceNanos() != null
+                ? before
+                : new StreamMemory(
+                        standby.position(),
+                        d.since(null, starved),
+                        d.seen.now(),
+                        before.bypassUntilNanos());
+    }
+
+    private static boolean expectsWal(DecisionContext d, LocalPostgres.Standby standby) {
+        ClusterView view =
+                d.seen.store() instanceof StoreAnswer.Seen(ClusterView seen)
+                        ? seen
+                        : ClusterView.EMPTY;
+        boolean leads = d.seen.lease() != null;
+        boolean hasSource =
+                switch (standby.upstream()) {
+                    case Upstream.Member _ -> !leads;
+                    case Upstream.Remote(StandbyCluster remote) -> remote.host() != null;
+                    case null, default -> d.anotherLeads(view);
+                };
+        boolean behind = d.anotherLeads(view) && view.status().optime().isAfter(standby.position());
+        return hasSource
+                && !d.seen.me().tags().noStream()
+                && !d.seen.health().replayDelayed()
+                && (!standby.isStreaming() || behind);
+    }
+
+    /// Updates the memory that the subsequent rules use.
+    public static void repair(DecisionContext d, ClusterView view, @Nullable MemberName leader) {
+        StreamMemory stream = d.memory.standby.stream();
+        MemberName preferred = d.seen.me().tags().replicateFrom();
+        MemberStatus source =
+                preferred == null || preferred.equals(leader) ? null : view.member(preferred);
+        Long until = stream.bypassUntilNanos();
+        if (until != null
+                && (source == null || (isStreaming(source) && d.seen.now() - until >= 0))) {
+            StandbyState.repairs(d, stream.bypassing(null).repaired(d.seen.now()));
+            return;
+        }
+        if (!d.permits(Rule.REWIND)
+                || stream.starvedSinceNanos() == null
+                || !d.hasElapsed(stream.repairedNanos(), REPAIR_EVERY)) {
+            return;
+        }
+        StandbyState.repairs(d, stream.repaired(d.seen.now()));
+        if (!d.memory.rewind.isPending() && !(d.memory.rewind instanceof RewindState.Failed)) {
+            // The source may have failed over behind the same address.
+            RewindState.suspect(d);
+        }
+        MemberStatus leading = leader == null ? null : view.member(leader);
+        // A member that reads the archive is always behind.
+        if (until == null
+                && source != null
+                && !source.tags().noStream()
+                && leading != null
+                && leading.isRunning()) {
+            d.because("no WAL received from " + preferred + ": streaming from the leader instead");
+            StandbyState.repairs(
+                    d,
+                    d.memory.standby.stream()
+                            .bypassing(
+                                    d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0)));
+        }
+    }
+
+    private static boolean isStreaming(MemberStatus member) {
+        return member.isRunning()
+                && "streaming".equals(member.replicationState())
+                && member.alarms().stream().allMatch(a -> a.severity() == Alarm.Severity.WARNING);
+    }
+
+    /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
+    /// briefly.
+    public static @Nullable Problem problem(Observation seen, Memory memory) {
+        Long since = memory.standby().stream().starvedSinceNanos();
+        if (since == null
+                || seen.now() - since < Waits.alarmAfter(seen).toNanos()
+                || !(seen.postgres() instanceof LocalPostgres.Standby standby)) {
+            return null;
+        }
+        String source =
+                switch (standby.upstream()) {
+                    case Upstream.Member(MemberName name, _) -> name.value();
+                    case Upstream.Remote(StandbyCluster remote) -> String.valueOf(remote.host());
+                    case null, default -> "the leader";
+                };
+        String error = seen.health().replicationError();
+        String cause =
+                error != null
+                        ? " (" + error + ")"
+                        : standby.isStreaming() ? " (the connection is open but idle)" : "";
+        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
+                MemberStatus.NO_WAL + " from " + source + cause,
+                "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
+    }
+}

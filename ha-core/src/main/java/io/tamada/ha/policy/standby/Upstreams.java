@@ -1,0 +1,120 @@
+package io.tamada.ha.policy.standby;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.StandbyCluster;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.election.Timelines;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Selects the sources for streaming and cloning.
+public final class Upstreams {
+
+    private Upstreams() {}
+
+    /// Returns the upstream, in this order: none with `nostream`, the remote source for the leader
+    /// of a standby cluster, the `replicatefrom` member if it exists, and otherwise the leader.
+    /// Never returns this member.
+    public static Upstream wanted(
+            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
+        if (d.seen.me().tags().noStream()) {
+            return Upstream.none();
+        }
+        StandbyCluster source = d.seen.settings().standbyCluster();
+        boolean iLead = d.seen.lease() != null;
+        if (source != null && (iLead || (leader == null && !d.paused()))) {
+            return new Upstream.Remote(source);
+        }
+        MemberName preferred = preferred(view, d.me(), d.tags());
+        MemberStatus relay =
+                preferred == null || preferred.equals(d.me()) ? null : view.member(preferred);
+        if (relay != null && !hasDiverged(view, relay)) {
+            return ofMember(relay);
+        }
+        if (leader == null || leader.equals(d.me())) {
+            return Upstream.none();
+        }
+        return ofMember(view.member(leader));
+    }
+
+    /// Whether the member would send WAL or files of another branch. Earlier releases publish no
+    /// lineage, and show this only in their alarm.
+    private static boolean hasDiverged(ClusterView view, MemberStatus member) {
+        return Timelines.isOffLeadersBranch(view, member.lineage(), member.position())
+                || (member.isRunning()
+                        && member.alarms().stream().anyMatch(a -> a.is(AlarmCode.DATA_DIVERGED)));
+    }
+
+    /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
+    /// cycle, whose members would receive no WAL.
+    public static @Nullable MemberName preferred(ClusterView view, MemberName name, Tags tags) {
+        MemberName next = tags.replicateFrom();
+        Set<MemberName> chain = new HashSet<>();
+        while (next != null && !view.leader().isHeldBy(next) && chain.add(next)) {
+            if (next.equals(name)) {
+                return null;
+            }
+            MemberStatus member = view.member(next);
+            next = member == null ? null : member.tags().replicateFrom();
+        }
+        return tags.replicateFrom();
+    }
+
+    /// Returns the source for timeline comparison and rewind: the remote source in a standby
+    /// cluster, and otherwise the leader.
+    public static Upstream authority(
+            DecisionContext d, ClusterView view, @Nullable MemberName leader) {
+        StandbyCluster source = d.seen.settings().standbyCluster();
+        if (source != null) {
+            return new Upstream.Remote(source);
+        }
+        return leader == null || leader.equals(d.me())
+                ? Upstream.none()
+                : ofMember(view.member(leader));
+    }
+
+    /// Returns the member in this member's replication chain that streams directly from the leader,
+    /// which may be this member.
+    public static MemberName nextToLeader(DecisionContext d, ClusterView view) {
+        MemberName next = d.me();
+        MemberName from = d.tags().replicateFrom();
+        Set<MemberName> chain = new HashSet<>();
+        while (from != null && chain.add(next)) {
+            MemberStatus member = view.member(from);
+            if (member == null || view.leader().isHeldBy(from)) {
+                return next;
+            }
+            next = from;
+            from = member.tags().replicateFrom();
+        }
+        return next;
+    }
+
+    /// Returns a running `clonefrom` member other than this member and the leader, or else the
+    /// leader.
+    public static Upstream cloneSource(DecisionContext d, ClusterView view, MemberName leader) {
+        List<MemberStatus> tagged =
+                view.members().values().stream()
+                        .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)
+                        .filter(m -> !m.name().equals(d.me()) && !m.name().equals(leader))
+                        .filter(m -> !hasDiverged(view, m))
+                        .toList();
+        if (!tagged.isEmpty()) {
+            return ofMember(tagged.get(Math.floorMod(d.me().value().hashCode(), tagged.size())));
+        }
+        return ofMember(view.member(leader));
+    }
+
+    public static Upstream ofMember(@Nullable MemberStatus member) {
+        return member == null || member.connUrl() == null
+                ? Upstream.none()
+                : new Upstream.Member(member.name(), member.connUrl());
+    }
+}

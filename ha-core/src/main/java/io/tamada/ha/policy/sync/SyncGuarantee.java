@@ -1,0 +1,61 @@
+package io.tamada.ha.policy.sync;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the guarantee in `/sync` against the standbys that the primary actually waits for.
+public final class SyncGuarantee {
+
+    private SyncGuarantee() {}
+
+    /// Empties the key if commits may have been acknowledged without its standbys. They are added
+    /// again after they confirm under a correct setting.
+    ///
+    /// @return null while the guarantee holds
+    public static @Nullable Decision withdraw(
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+        SyncState key = view.sync().value();
+        if (!d.seen.settings().replication().isSynchronous()
+                || !key.isLeader(d.me())
+                || key.standbys().isEmpty()
+                || !d.notYet(Rule.SYNC_KEY_VOID)) {
+            return null;
+        }
+        String breach = breach(d, view, p);
+        if (breach == null) {
+            return null;
+        }
+        ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
+        return d.write(
+                Rule.SYNC_KEY_VOID,
+                new DcsEntry.Sync(SyncState.of(d.me(), Set.of(), 0)),
+                Precondition.at(view.sync().revision()),
+                breach);
+    }
+
+    private static @Nullable String breach(
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+        SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
+        TreeSet<MemberName> named = running.members();
+        int number = Math.min(running.number(), named.size());
+        if (running.hasWildcard()
+                || !QuorumPlanner.isSafe(d.me(), view.sync().value(), number, named)) {
+            return "commits wait for '"
+                    + p.synchronousStandbyNames()
+                    + "', not for "
+                    + view.sync().value().standbys();
+        }
+        named.retainAll(ApplicationNameConflicts.of(d.seen, view, d.memory.replication.senders()));
+        return named.isEmpty() ? null : "another client replicates under the name of " + named;
+    }
+}

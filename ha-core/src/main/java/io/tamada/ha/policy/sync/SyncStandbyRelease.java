@@ -1,0 +1,41 @@
+package io.tamada.ha.policy.sync;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.agent.RequestState;
+import io.tamada.ha.policy.election.Candidates;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Has a synchronous standby removed from the synchronous set before it stops, so that commits do
+/// not wait for it.
+public final class SyncStandbyRelease {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    private SyncStandbyRelease() {}
+
+    /// @return null if the standby may stop
+    public static @Nullable Decision request(DecisionContext d, ClusterView view) {
+        boolean onDuty =
+                Candidates.syncActive(d, view)
+                        && !view.sync().value().isLeader(d.me())
+                        && view.sync().value().lists(d.me())
+                        && !view.isLeaderless();
+        if (!onDuty) {
+            return null;
+        }
+        RequestState.releasesSyncDuty(d, true);
+        if (d.hasLasted(
+                d.memory.requests.syncDutyReleasedAtNanos(), d.loopWait().multipliedBy(2))) {
+            d.because(
+                    "still a synchronous standby after "
+                            + d.loopWait().multipliedBy(2).toSeconds()
+                            + " s");
+            return null;
+        }
+        return d.holdFor(SOON, Rule.GIVES_BACK_SYNC_DUTY);
+    }
+}
