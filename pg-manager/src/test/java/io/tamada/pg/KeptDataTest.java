@@ -94,6 +94,34 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
+    void aReinitOfIntactDataMovesAsideWhatOccupiesTheWalDirectory() throws IOException {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+        long running = standby.postmasterPid();
+        Path wal = Files.createDirectory(folder.resolve("wal"));
+        Files.writeString(wal.resolve("000000010000000000000007"), "of an earlier server");
+
+        standby.section.put("basebackup", List.of("no-sync", "waldir=" + folder));
+        standby.restartAgent();
+        assertThat(standby.run(new PostgresTask.Reinitialize(primary.upstream(), false)))
+                .asString()
+                .contains("contains the data directory");
+        assertThat(standby.postmasterPid()).isEqualTo(running);
+
+        standby.section.put("basebackup", List.of("no-sync", "waldir=" + wal));
+        standby.restartAgent();
+        TaskResult result = standby.run(new PostgresTask.Reinitialize(primary.upstream(), false));
+
+        assertThat(result).isInstanceOf(TaskResult.Succeeded.class).asString().contains("wal.kept");
+        assertThat(folder.resolve("wal.kept/000000010000000000000007"))
+                .hasContent("of an earlier server");
+        standby.succeed(
+                new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
+        standby.awaitStreaming();
+    }
+
+    @Test
     void aReinitDoesNotMoveTheTablespaceOfARunningServer() throws IOException {
         TestServer primary = server("one");
         Path space = Files.createDirectory(folder.resolve("space"));

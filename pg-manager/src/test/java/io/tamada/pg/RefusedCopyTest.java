@@ -121,6 +121,11 @@ class RefusedCopyTest {
         String slots =
                 "SELECT count(pg_create_physical_replication_slot('s' || i)) FROM generate_series(1, 9) i";
         assertThat(source.sql(slots)).isEqualTo("9");
+        // A slot that reserves no WAL is of no use to the copy.
+        replica.apply(new PostgresOrder.Follow(Upstream.none(), false));
+        Eventually.await("the sender has ended", () -> source.sql(SENDERS).equals("0"));
+        source.sql(
+                "SELECT pg_drop_replication_slot('two'), pg_create_physical_replication_slot('two')");
 
         assertThat(refused(new PostgresTask.Reinitialize(source.upstream(), false)))
                 .contains("max_replication_slots")
@@ -128,6 +133,19 @@ class RefusedCopyTest {
 
         source.sql("SELECT pg_drop_replication_slot('s1')");
         replica.succeed(new PostgresTask.Reinitialize(source.upstream(), false));
+        replica.succeed(
+                new PostgresTask.StartStandby(source.upstream(), false, TestServer.PATIENCE));
+        replica.awaitStreaming();
+    }
+
+    @Test
+    @Tag("full")
+    void theOwnSlotIsEnoughOnASourceWithoutRoom() {
+        source.sql(
+                "SELECT pg_create_physical_replication_slot('s' || i) FROM generate_series(1, 9) i");
+
+        replica.succeed(new PostgresTask.Reinitialize(source.upstream(), false));
+
         replica.succeed(
                 new PostgresTask.StartStandby(source.upstream(), false, TestServer.PATIENCE));
         replica.awaitStreaming();

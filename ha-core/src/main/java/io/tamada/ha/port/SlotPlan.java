@@ -5,6 +5,8 @@ import io.tamada.ha.model.SlotDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The replication slots that should exist on this member.
@@ -15,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///   when slots only need advancing
 /// @param cleanXmin whether a leader is known, so that an inactive slot that holds back vacuum is
 ///   stale
+/// @param absent the wanted slots that are only retained for absent members. They give way to the
+///   others when `max_replication_slots` is reached
 public record SlotPlan(
         Map<String, Wanted> wanted,
         List<SlotDefinition.Matcher> ignored,
         boolean keepUnknown,
-        boolean cleanXmin) {
+        boolean cleanXmin,
+        Set<String> absent) {
 
     /// A desired slot.
     ///
@@ -33,11 +38,22 @@ public record SlotPlan(
     public SlotPlan {
         wanted = Map.copyOf(wanted);
         ignored = List.copyOf(ignored);
+        // Journals of earlier releases do not have this.
+        absent = Set.copyOf(Objects.requireNonNullElse(absent, Set.of()));
+    }
+
+    /// Creates a plan without absent members.
+    public SlotPlan(
+            Map<String, Wanted> wanted,
+            List<SlotDefinition.Matcher> ignored,
+            boolean keepUnknown,
+            boolean cleanXmin) {
+        this(wanted, ignored, keepUnknown, cleanXmin, Set.of());
     }
 
     /// Returns this plan, changed to keep slots that are not in it.
     public SlotPlan keepingUnknown() {
-        return new SlotPlan(wanted, ignored, true, cleanXmin);
+        return new SlotPlan(wanted, ignored, true, cleanXmin, absent);
     }
 
     /// Returns this plan without target positions.
@@ -45,6 +61,6 @@ public record SlotPlan(
         Map<String, Wanted> anywhere = new HashMap<>();
         wanted.forEach((name, slot) ->
                 anywhere.put(name, new Wanted(slot.definition(), null, slot.expectedActive())));
-        return new SlotPlan(anywhere, ignored, keepUnknown, cleanXmin);
+        return new SlotPlan(anywhere, ignored, keepUnknown, cleanXmin, absent);
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.pg.bootstrap;
 
 import io.tamada.pg.config.ProgramOptions;
+import io.tamada.pg.process.FileId;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -54,9 +55,16 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
                                         + "="
                                         + escaped(before.toString()));
                     }
-                    tablespaces.add(mapped == null ? Path.of(location) : mapped);
+                    tablespaces.add(asLinked(mapped == null ? Path.of(location) : mapped, before));
                 });
-        return new BackupLayout(wal, tablespaces, arguments);
+        return new BackupLayout(
+                wal == null ? null : asLinked(wal, intent.walLink()), tablespaces, arguments);
+    }
+
+    /// Returns the path by which the replaced data links to the directory, if it does.
+    private static Path asLinked(Path directory, @Nullable Path link) {
+        FileId id = FileId.of(directory);
+        return link != null && id != null && id.equals(FileId.of(link)) ? link : directory;
     }
 
     private static @Nullable Path mapped(ProgramOptions options, String location) {
@@ -84,7 +92,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
             }
         } catch (SQLException e) {
             LOG.log(
-                    System.Logger.Level.DEBUG,
+                    System.Logger.Level.INFO,
                     "Could not read the tablespaces of the source server: {0}",
                     Sql.problem(e));
         }
@@ -103,14 +111,11 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     /// Returns why `pg_basebackup` would reject a directory even after the data is deleted; null if
     /// all directories would be empty.
     public @Nullable String obstacle(Path root, Intent intent) throws IOException {
-        List<Path> outside = new ArrayList<>(outside());
-        for (Path directory : Stream.concat(Stream.of(root), outside.stream()).toList()) {
-            if (Files.exists(directory.resolve("lost+found"))) {
-                return directory
-                        + " is a mount point that contains lost+found, and pg_basebackup "
-                        + "requires an empty directory: use a subdirectory";
-            }
+        String mounted = mountPoint(root);
+        if (mounted != null) {
+            return mounted;
         }
+        List<Path> outside = new ArrayList<>(outside());
         outside.removeAll(intent.walDirectories());
         for (Path directory : outside) {
             for (Path entry : DataDirectory.entries(directory)) {
@@ -123,5 +128,16 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
             }
         }
         return null;
+    }
+
+    /// Returns why a directory can never be empty; null if all can.
+    @Nullable String mountPoint(Path root) {
+        return Stream.concat(Stream.of(root), outside().stream())
+                .filter(directory -> Files.exists(directory.resolve("lost+found")))
+                .map(directory ->
+                        directory
+                                + " is a mount point that contains lost+found, and pg_basebackup requires an empty directory: use a subdirectory")
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -1,5 +1,6 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
@@ -9,7 +10,6 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.ToolLogin;
-import io.tamada.pg.storage.Intent;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class BaseBackup {
 
     private static final System.Logger LOG = System.getLogger(BaseBackup.class.getName());
+    static final String UNCHANGED = "; the existing data is unchanged";
+
     private static final int ATTEMPTS = 2;
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -63,7 +65,13 @@ public final class BaseBackup {
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        String refusal = refusal(instance, source, options, replacement.intent());
+        String occupied =
+                instance.data.isEmpty()
+                        ? null
+                        : BackupLayout.of(instance, source, options, replacement.intent())
+                                .obstacle(instance.data.root(), replacement.intent());
+        String refusal =
+                occupied != null ? occupied + UNCHANGED : refusal(instance, source, options);
         if (refusal != null) {
             return refusal;
         }
@@ -84,6 +92,7 @@ public final class BaseBackup {
             throws IOException, InterruptedException {
         String problem = "";
         BackupLayout layout = BackupLayout.of(instance, source, options, replacement.intent());
+        List<String> arguments = new ArrayList<>(layout.arguments());
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
                 Thread.sleep(PAUSE);
@@ -92,34 +101,34 @@ public final class BaseBackup {
                     layout.walDirectories(),
                     layout.tablespaces(),
                     "replacing it with a base backup of " + source.urlForm());
-            CommandResult result = attempt(instance, source, options, layout, progress);
+            CommandResult result = attempt(instance, source, options, arguments, progress);
             if (result.succeeded()) {
 
                 return null;
             }
             problem = result.problem("base backup of " + source.urlForm());
             LOG.log(System.Logger.Level.WARNING, problem);
+            if (result.err().contains("CREATE_REPLICATION_SLOT") && !options.has("slot")) {
+                // The source has no room for a temporary slot. The member's own slot retains the
+                // WAL.
+                arguments.add("--no-slot");
+            }
         }
         replacement.abandon("the base backup did not finish");
         return problem;
     }
 
-    /// Checks that a base backup can start, before the old data is deleted.
+    /// Checks that the source accepts a base backup, before the old data is deleted.
     ///
     /// @return null if it can start or there is no data to lose, otherwise the reason
     @Nullable String refusal(
-            PostgresInstance instance, ServerAddress source, ProgramOptions options, Intent intent)
+            PostgresInstance instance, ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         String missing = instance.binaries.missing("pg_basebackup");
         if (missing != null || instance.data.isEmpty()) {
             return missing;
         }
-        String occupied =
-                BackupLayout.of(instance, source, options, intent)
-                        .obstacle(instance.data.root(), intent);
-        if (occupied != null) {
-            return occupied + "; the existing data is unchanged";
-        }
+
         String problem = null;
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
@@ -134,7 +143,7 @@ public final class BaseBackup {
                 return null;
             }
         }
-        return problem + "; the existing data is unchanged";
+        return problem + UNCHANGED;
     }
 
     /// Tests the connection with `pg_basebackup` itself: it connects with all its options and then
@@ -160,8 +169,8 @@ public final class BaseBackup {
         }
     }
 
-    /// Checks that the source has two free WAL senders (one for the WAL stream) and a free slot to
-    /// retain the WAL. The local server's WAL sender counts as free.
+    /// Checks that the source has two free WAL senders (one for the WAL stream), and a free slot or
+    /// this member's slot to retain the WAL. The local server's WAL sender counts as free.
     private static @Nullable String lacking(
             PostgresInstance instance, ServerAddress source, ProgramOptions options) {
         boolean ownSlot =
@@ -178,9 +187,11 @@ public final class BaseBackup {
                                 + " THEN 'max_wal_senders' END,"
                                 + " CASE WHEN current_setting('max_replication_slots')::int < %d +"
                                 + " (SELECT count(*) FROM pg_replication_slots)"
+                                + " AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %s AND restart_lsn IS NOT NULL)"
                                 + " THEN 'max_replication_slots' END)",
                         Sql.literal(instance.settings.name.value()),
-                        ownSlot ? 1 : 0);
+                        ownSlot ? 1 : 0,
+                        Sql.literal(SlotNames.of(instance.settings.name)));
         try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
             String lacking = Sql.one(connection, query);
             return lacking == null || lacking.isEmpty()
@@ -191,7 +202,7 @@ public final class BaseBackup {
                             + " on it, or release unused WAL senders or slots";
         } catch (SQLException e) {
             LOG.log(
-                    System.Logger.Level.DEBUG,
+                    System.Logger.Level.INFO,
                     "Could not check the free WAL senders and slots of the source server: {0}",
                     Sql.problem(e));
             return null;
@@ -202,7 +213,7 @@ public final class BaseBackup {
             PostgresInstance instance,
             ServerAddress source,
             ProgramOptions options,
-            BackupLayout layout,
+            List<String> more,
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
@@ -213,7 +224,7 @@ public final class BaseBackup {
                         instance.settings.database)) {
             Command command =
                     Command.of(arguments(instance, instance.data.root(), login.conninfo(), options))
-                            .plus(layout.arguments())
+                            .plus(more)
                             .with(login.environment())
                             .with("LC_ALL", "C")
                             .onErrorLine(new Meter(progress)::line);

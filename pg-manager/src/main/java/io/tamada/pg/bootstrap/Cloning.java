@@ -71,25 +71,21 @@ public final class Cloning {
         }
     }
 
-    /// Replaces any PostgreSQL data in the directory, as requested by an operator or a setting. If
-    /// the data is lost already, first moves aside whatever would block the copy.
+    /// Replaces any PostgreSQL data in the directory, as requested by an operator or a setting.
+    /// First moves aside whatever would block the copy and is not known to belong to that data.
     public TaskResult reinitialize(
             PostgresInstance instance,
             Upstream source,
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        List<Path> kept = List.of();
+        List<Path> kept;
         try {
-            if (!instance.data.hasData()) {
-                OrphanedProcesses.end(instance);
-                Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
-                kept =
-                        Leftovers.moveAside(
-                                instance,
-                                targets(instance, source, baseBackupOnly, intent),
-                                intent);
-            }
+            OrphanedProcesses.end(instance);
+            Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
+            kept =
+                    Leftovers.moveAside(
+                            instance, targets(instance, source, baseBackupOnly, intent), intent);
         } catch (IOException e) {
             return new TaskResult.Failed("could not make room for the copy: " + e, true);
         }
@@ -174,14 +170,19 @@ public final class Cloning {
             return obstacle;
         }
         ServerAddress address = RecoverySettings.address(source, instance.settings);
+        if (address == null) {
+            return NO_SOURCE;
+        }
         try {
-            return address == null
-                    ? NO_SOURCE
-                    : baseBackup.refusal(
-                            instance,
-                            address,
-                            options,
-                            DataReplacement.of(instance, Intent.Kind.CLONE).intent());
+            Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
+            BackupLayout layout = BackupLayout.of(instance, address, options, intent);
+            String blocked = layout.mountPoint(instance.data.root());
+            if (blocked == null) {
+                blocked = Leftovers.obstacle(instance, layout.outside(), intent);
+            }
+            return blocked != null && instance.data.hasData()
+                    ? blocked + BaseBackup.UNCHANGED
+                    : baseBackup.refusal(instance, address, options);
         } catch (IOException e) {
             return "could not check whether the source accepts a base backup: " + e;
         }

@@ -8,12 +8,15 @@ import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/// Makes room for a requested copy on a member that has lost its data. Without that data nothing
-/// shows whose the remaining files are, so they are moved aside and not deleted.
+/// Makes room for a requested copy. Files that the member's data does not link to may be anyone's,
+/// so they are moved aside and not deleted.
 final class Leftovers {
 
     private Leftovers() {}
@@ -22,18 +25,18 @@ final class Leftovers {
     /// @return the directories to which files were moved
     static List<Path> moveAside(PostgresInstance instance, List<Path> directories, Intent intent)
             throws IOException {
+        String obstacle = obstacle(instance, directories, intent);
+        if (obstacle != null) {
+            throw new IOException(obstacle);
+        }
         List<Path> kept = new ArrayList<>();
         for (Path directory : directories) {
-            List<Path> entries =
-                    DataDirectory.entries(directory).stream()
-                            .filter(entry -> !intent.coversInTablespace(entry))
-                            .toList();
-            if (!entries.isEmpty() && !intent.walDirectories().contains(directory)) {
-                requireUnused(directory);
+            List<Path> entries = inTheWay(directory, intent);
+            if (!entries.isEmpty()) {
                 kept.add(DataRemoval.keep(directory, entries));
             }
         }
-        List<Path> foreign = instance.data.foreignEntries();
+        List<Path> foreign = instance.data.hasData() ? List.of() : instance.data.foreignEntries();
         // Without any trace of PostgreSQL, data_dir is probably wrong.
         if (!foreign.isEmpty() && instance.data.hasRemains() && !instance.intents.kind().fills()) {
             kept.add(DataRemoval.keep(instance.data.root(), foreign));
@@ -41,15 +44,55 @@ final class Leftovers {
         return kept;
     }
 
-    /// The source of the copy may run on the same host, with the same tablespace locations.
-    private static void requireUnused(Path directory) throws IOException {
-        FileId id = FileId.of(directory);
-        for (OsProcess process : OsProcess.named(ServerIdentity.PROGRAMS)) {
-            if (id != null && !ServerIdentity.isChild(process) && uses(process, id)) {
-                throw new IOException(
-                        directory + " is in use by the server with PID " + process.pid());
+    /// Returns why a directory cannot be emptied; null if all can. Changes nothing.
+    static @Nullable String obstacle(
+            PostgresInstance instance, List<Path> directories, Intent intent) throws IOException {
+        for (Path directory : directories) {
+            if (inTheWay(directory, intent).isEmpty()) {
+                continue;
+            }
+            Path real = directory.toRealPath();
+            Path root = instance.data.root();
+            if ((Files.exists(root) ? root.toRealPath() : root).startsWith(real)) {
+                return directory
+                        + " contains the data directory, and must be empty: choose another location";
+            }
+            Path parent = directory.getParent();
+            if (!Files.isWritable(directory) || parent == null || !Files.isWritable(parent)) {
+                return directory
+                        + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it";
+            }
+            OsProcess user = user(instance, directory);
+            if (user != null) {
+                return directory + " is in use by the server with PID " + user.pid();
             }
         }
+        return null;
+    }
+
+    private static List<Path> inTheWay(Path directory, Intent intent) throws IOException {
+        return intent.walDirectories().contains(directory)
+                ? List.of()
+                : DataDirectory.entries(directory).stream()
+                        .filter(entry -> !intent.coversInTablespace(entry))
+                        .toList();
+    }
+
+    /// Finds another server that uses the directory. The source of the copy may run on the same
+    /// host, with the same tablespace locations.
+    private static @Nullable OsProcess user(PostgresInstance instance, Path directory)
+            throws IOException {
+        FileId id = FileId.of(directory);
+        FileId own = FileId.of(instance.data.root());
+        for (OsProcess process : OsProcess.named(ServerIdentity.PROGRAMS)) {
+            if (id != null
+                    && !ServerIdentity.isChild(process)
+                    && !Objects.equals(own, FileId.of(process.directory()))
+                    && uses(process, id)) {
+                return process;
+            }
+        }
+        return null;
     }
 
     /// Another user's server cannot be examined, but its files cannot be moved either.

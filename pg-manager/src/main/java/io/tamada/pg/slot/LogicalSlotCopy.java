@@ -41,11 +41,7 @@ public final class LogicalSlotCopy {
     public Fetched fetch(PostgresInstance instance, Upstream leader, Set<String> names) {
         ServerAddress address = RecoverySettings.address(leader, instance.settings);
         Map<String, byte[]> states = new HashMap<>();
-        String list =
-                names.stream()
-                        .filter(name -> NAME.matcher(name).matches())
-                        .map(Sql::literal)
-                        .collect(Collectors.joining(", "));
+        String list = literals(names);
         if (address == null || list.isEmpty()) {
             return new Fetched(states, null, "there is no leader to copy slots from");
         }
@@ -70,13 +66,29 @@ public final class LogicalSlotCopy {
                     oldest = oldest == null || needed.isBefore(oldest) ? needed : oldest;
                 }
             }
-            return new Fetched(states, oldest, null);
+            // With more slots than the limit, the server would not start again.
+            String room =
+                    "SELECT current_setting('max_replication_slots')::int - count(*) >= %s FROM pg_replication_slots WHERE slot_name NOT IN (%s)"
+                            .formatted(states.size(), literals(states.keySet()));
+            return states.isEmpty() || "t".equals(instance.sql.one(room))
+                    ? new Fetched(states, oldest, null)
+                    : new Fetched(
+                            Map.of(),
+                            null,
+                            "all slots that max_replication_slots allows are in use");
         } catch (SQLException e) {
             return new Fetched(
                     states,
                     null,
                     "could not read the slots from " + address.urlForm() + ": " + Sql.problem(e));
         }
+    }
+
+    private static String literals(Set<String> names) {
+        return names.stream()
+                .filter(name -> NAME.matcher(name).matches())
+                .map(Sql::literal)
+                .collect(Collectors.joining(", "));
     }
 
     /// Returns null if all slots were installed, otherwise the reason.

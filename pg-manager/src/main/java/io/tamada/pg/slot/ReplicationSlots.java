@@ -5,6 +5,7 @@ import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.health.SqlProbe;
 import io.tamada.pg.server.PostgresInstance;
@@ -13,11 +14,16 @@ import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reconciles the replication slots with a plan, one slot at a time. A failure of one slot does not
@@ -27,6 +33,18 @@ public final class ReplicationSlots {
     private static final System.Logger LOG = System.getLogger(ReplicationSlots.class.getName());
     private static final int CAN_ADVANCE = 110_000;
     private static final String WAL_IS_GONE = "58P01";
+
+    /// Temporary slots count too.
+    private static final String FREE =
+            "SELECT current_setting('max_replication_slots')::int - count(*) FROM pg_replication_slots";
+
+    /// Why the last copy of logical slots from the leader failed; null if it did not.
+    private volatile @Nullable String copyFailure;
+
+    /// Records the result of a copy, which explains the logical slots that a standby still lacks.
+    public void copyEnded(TaskResult result) {
+        copyFailure = result instanceof TaskResult.Failed(String problem, _) ? problem : null;
+    }
 
     /// @param by the deadline; remaining work is left to a later call
     public OrderResult sync(PostgresInstance instance, SlotPlan plan, Deadline by)
@@ -39,7 +57,7 @@ public final class ReplicationSlots {
         }
     }
 
-    private static final class Pass {
+    private final class Pass {
         private final PostgresInstance instance;
         private final SlotPlan plan;
 
@@ -48,6 +66,9 @@ public final class ReplicationSlots {
         private final boolean standby;
         private final Map<String, SlotFacts> slots;
         private final List<String> problems = new ArrayList<>();
+
+        /// How many more slots `max_replication_slots` allows.
+        private int free;
 
         Pass(PostgresInstance instance, SlotPlan plan, Deadline by) throws SQLException {
             this.instance = instance;
@@ -58,33 +79,94 @@ public final class ReplicationSlots {
             standby = "t".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
             int running = version;
             slots = instance.sql.call(connection -> read(connection, running));
+            free = Integer.parseInt(String.valueOf(instance.sql.one(FREE)));
         }
 
         OrderResult run() {
             new HashMap<>(slots).forEach(this::dropIfWrong);
-            // Physical slots first: creating a logical slot waits for running write transactions.
-            plan.wanted()
-                    .forEach((name, wanted) -> {
-                        if (wanted.definition() instanceof SlotDefinition.Physical) {
-                            physical(name, wanted);
-                        }
-                    });
-            plan.wanted()
-                    .forEach((name, wanted) -> {
-                        if (wanted.definition() instanceof SlotDefinition.Logical logical) {
-                            logical(name, logical, slots.get(name), wanted.position());
-                        }
-                    });
+            List<String> missing = missing().filter(name -> !plan.absent().contains(name)).toList();
+            makeRoom(missing.size());
+            int fitting = Math.clamp(free, 0, missing.size());
+            if (fitting < missing.size()) {
+                problems.add(
+                        "there is no room for "
+                                + missing.subList(fitting, missing.size())
+                                + ": all slots that max_replication_slots allows are in use");
+            }
+            // One slot stays free for a base backup or a subscriber's first copy of a table.
+            missing()
+                    .filter(plan.absent()::contains)
+                    .limit(Math.max(0, free - missing.size() - 1))
+                    .forEach(this::create);
+            missing.subList(0, fitting).forEach(this::create);
+            new TreeMap<>(slots).forEach(this::advance);
             return problems.isEmpty()
                     ? OrderResult.DONE
-                    : new OrderResult.Failed("replication slots: " + String.join("; ", problems));
+                    : new OrderResult.Failed(String.join("; ", problems));
+        }
+
+        /// Returns the wanted slots that can be created or copied, the most urgent first. Logical
+        /// slots are last, because their creation waits for running write transactions.
+        private Stream<String> missing() {
+            return plan.wanted().entrySet().stream()
+                    .filter(wanted ->
+                            !slots.containsKey(wanted.getKey()) && canAppear(wanted.getValue()))
+                    .sorted(
+                            Comparator.comparing((Map.Entry<String, SlotPlan.Wanted> e) ->
+                                            e.getValue().definition()
+                                                    instanceof SlotDefinition.Logical)
+                                    .thenComparing(e -> !e.getValue().expectedActive())
+                                    .thenComparing(Map.Entry::getKey))
+                    .map(Map.Entry::getKey);
+        }
+
+        /// A primary creates a logical slot that never had a position, and a standby copies one
+        /// that has.
+        private boolean canAppear(SlotPlan.Wanted wanted) {
+            Lsn position = wanted.position();
+            return wanted.definition() instanceof SlotDefinition.Physical
+                    || (standby ? position != null && !position.isZero() : position == null);
+        }
+
+        /// Drops slots of absent members until enough are free, starting with the one furthest
+        /// behind.
+        private void makeRoom(int needed) {
+            slots.entrySet().stream()
+                    .filter(slot -> !plan.keepUnknown() && plan.absent().contains(slot.getKey()))
+                    .filter(slot ->
+                            !slot.getValue().active() && !isIgnored(slot.getKey(), slot.getValue()))
+                    .sorted(
+                            Comparator.comparing(slot ->
+                                    Objects.requireNonNullElse(
+                                            slot.getValue().position(), Lsn.ZERO)))
+                    .map(Map.Entry::getKey)
+                    .limit(Math.max(0, needed - free))
+                    .toList()
+                    .forEach(name ->
+                            drop(
+                                    name,
+                                    "its member is absent, and max_replication_slots leaves no room for a slot that is needed now"));
+        }
+
+        private boolean isIgnored(String name, SlotFacts slot) {
+            return plan.ignored().stream().anyMatch(m -> m.matches(name, slot));
+        }
+
+        private void drop(String name, String why) {
+            if (did(
+                    "could not drop " + name,
+                    "SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")")) {
+                LOG.log(System.Logger.Level.INFO, "Dropped replication slot {0}: {1}", name, why);
+                slots.remove(name);
+                free++;
+            }
         }
 
         private void dropIfWrong(String name, SlotFacts slot) {
             SlotPlan.Wanted wanted = plan.wanted().get(name);
-            boolean ignored = plan.ignored().stream().anyMatch(m -> m.matches(name, slot));
+
             boolean leftover = plan.cleanXmin() && slot.isLeftover(standby);
-            if (ignored || (slot.failover() && !leftover)) {
+            if (isIgnored(name, slot) || (slot.failover() && !leftover)) {
                 return;
             }
             String why =
@@ -96,9 +178,10 @@ public final class ReplicationSlots {
                                             ? null
                                             : "it is not required by any member or setting")
                                     : whyWrong(wanted, slot);
-            if (why != null && !slot.active() && did("dropping " + name, dropping(name))) {
-                LOG.log(System.Logger.Level.INFO, "Dropped replication slot {0}: {1}", name, why);
-                slots.remove(name);
+            if (why != null && !slot.active()) {
+                drop(name, why);
+            } else if (why != null && wanted != null && !matches(wanted.definition(), slot)) {
+                problems.add(name + " is in use, but " + why);
             }
         }
 
@@ -128,75 +211,75 @@ public final class ReplicationSlots {
             };
         }
 
-        private void physical(String name, SlotPlan.Wanted wanted) {
-            SlotFacts slot = slots.get(name);
-            if (slot == null) {
+        private void create(String name) {
+            if (!(Objects.requireNonNull(plan.wanted().get(name)).definition()
+                    instanceof SlotDefinition.Logical logical)) {
                 did(
-                        "creating " + name,
+                        "could not create " + name,
                         "SELECT pg_create_physical_replication_slot("
                                 + Sql.literal(name)
                                 + ", true)");
-            } else if (!slot.active() && !slot.xmin()) {
-                advance(name, slot, wanted.position());
+            } else if (!standby) {
+                createLogical(name, logical);
+            } else if (copyFailure != null) {
+                // A separate task copies it.
+                problems.add("could not copy " + name + ": " + copyFailure);
             }
         }
 
-        /// A standby's logical slots are copies. A separate task copies a missing one.
-        private void logical(
-                String name,
-                SlotDefinition.Logical wanted,
-                @Nullable SlotFacts slot,
-                @Nullable Lsn position) {
-            boolean create = slot == null && !standby && position == null;
-            boolean follow =
-                    slot != null
-                            && standby
-                            && version >= CAN_ADVANCE
-                            && !slot.active()
-                            && !slot.synced()
-                            && behind(slot, position);
-            if (!create && !follow) {
-                return;
-            }
-            if (by.hasPassed()) {
-                problems.add(name + ": skipped because the timeout expired");
-                return;
-            }
-            try (Connection there = Sql.open(instance.local().into(wanted.database()))) {
-                if (slot == null) {
-                    Sql.execute(
-                            there,
-                            "SELECT pg_create_logical_replication_slot("
-                                    + Sql.literal(name)
-                                    + ", "
-                                    + Sql.literal(wanted.plugin())
-                                    + (carriedByPostgres(there) ? ", failover => true)" : ")"));
-                } else {
-                    Sql.execute(there, "SET statement_timeout TO 0");
-                    Sql.execute(there, advancing(name, String.valueOf(position)));
-                }
+        private void createLogical(String name, SlotDefinition.Logical wanted) {
+            try (Connection there = open(wanted)) {
+                Sql.execute(
+                        there,
+                        "SELECT pg_create_logical_replication_slot("
+                                + Sql.literal(name)
+                                + ", "
+                                + Sql.literal(wanted.plugin())
+                                + (carriedByPostgres(there) ? ", failover => true)" : ")"));
             } catch (SQLException e) {
-                if (slot != null && WAL_IS_GONE.equals(e.getSQLState())) {
-                    dropForAnotherCopy(name);
+                problems.add("could not create " + name + ": " + Sql.problem(e));
+            }
+        }
+
+        /// PostgreSQL never advances a slot past the flushed or replayed position.
+        private void advance(String name, SlotFacts slot) {
+            SlotPlan.Wanted wanted = plan.wanted().get(name);
+            if (wanted == null
+                    || version < CAN_ADVANCE
+                    || slot.active()
+                    || !behind(slot, wanted.position())) {
+                return;
+            }
+            String sql = advancing(name, String.valueOf(wanted.position()));
+            if (wanted.definition() instanceof SlotDefinition.Logical logical) {
+                if (standby && !slot.synced()) {
+                    advanceCopy(name, logical, sql);
+                }
+            } else if (!slot.xmin()) {
+                did("could not advance " + name, sql);
+            }
+        }
+
+        private void advanceCopy(String name, SlotDefinition.Logical wanted, String sql) {
+            try (Connection there = open(wanted)) {
+                Sql.execute(there, "SET statement_timeout TO 0");
+                Sql.execute(there, sql);
+            } catch (SQLException e) {
+                if (WAL_IS_GONE.equals(e.getSQLState())) {
+                    drop(
+                            name,
+                            "its required WAL is missing on this server; the slot will be copied again");
                 } else {
-                    problems.add(name + ": " + Sql.problem(e));
+                    problems.add("could not advance " + name + ": " + Sql.problem(e));
                 }
             }
         }
 
-        /// The slot was copied when it needed WAL that this server never had.
-        private void dropForAnotherCopy(String name) {
-            if (did("dropping " + name, dropping(name))) {
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "Dropped replication slot {0}: its required WAL is missing on this "
-                                + "server; the slot will be copied again",
-                        name);
+        private Connection open(SlotDefinition.Logical slot) throws SQLException {
+            if (by.hasPassed()) {
+                throw new SQLTimeoutException("skipped because the timeout expired");
             }
-        }
-
-        private static String dropping(String name) {
-            return "SELECT pg_drop_replication_slot(" + Sql.literal(name) + ")";
+            return Sql.open(instance.local().into(slot.database()));
         }
 
         private static String advancing(String name, String position) {
@@ -214,13 +297,6 @@ public final class ReplicationSlots {
 
         private static boolean behind(SlotFacts slot, @Nullable Lsn position) {
             return position != null && slot.position() != null && position.isAfter(slot.position());
-        }
-
-        /// PostgreSQL never advances a slot past the flushed or replayed position.
-        private void advance(String name, SlotFacts slot, @Nullable Lsn position) {
-            if (version >= CAN_ADVANCE && position != null && behind(slot, position)) {
-                var _ = did("advancing " + name, advancing(name, position.toString()));
-            }
         }
 
         private boolean did(String what, String sql) {

@@ -46,25 +46,23 @@ public final class SlotPlanner {
                 memberSlot(d, view, member, leads, keepForAll, noFailover, wanted);
             }
         }
-        if (keepForAll && !noFailover) {
-            String own = SlotNames.of(d.me());
-            // An absent member reconnects to the leader, so the leader keeps its slot even though
-            // the slot holds back vacuum.
-            view.status().retainSlots().stream()
-                    .filter(name -> !name.equals(own))
-                    .forEach(name ->
-                            wanted.putIfAbsent(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
-        }
         if (!noFailover) {
             permanent(d, view, leads, version, wanted);
         }
+        Set<String> absent =
+                new HashSet<>(keepForAll && !noFailover ? view.status().retainSlots() : Set.of());
+        absent.remove(SlotNames.of(d.me()));
+        absent.removeAll(wanted.keySet());
+        // An absent member reconnects to the leader, so the leader keeps its slot even though the
+        // slot holds back vacuum.
+        absent.forEach(name -> wanted.put(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
         List<SlotDefinition.Matcher> ignored = ignored(d);
         for (String lost : LostSlots.kept(d.seen, view)) {
             wanted.remove(lost);
             ignored.add(new SlotDefinition.Matcher(lost, null, null, null));
         }
         boolean clean = leads || !view.isLeaderless();
-        return new SlotPlan(wanted, ignored, d.paused(), clean);
+        return new SlotPlan(wanted, ignored, d.paused(), clean, absent);
     }
 
     /// If slots are disabled, the remaining ones must be dropped or they would retain WAL forever.
