@@ -8,6 +8,8 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +87,26 @@ class RewindTest extends ServerFixture {
     void itIsBroughtForOneThatWasAStandbySince() {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         rewinds();
+    }
+
+    /// After a segment switch the insert position is behind a page header, where no record ends.
+    @Test
+    @Tag("full")
+    void aSourceThatWritesNothingDoesNotKeepItFromAcceptingConnections() {
+        OsProcess writer =
+                leader.process(
+                        "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'");
+        leader.sql("ALTER SYSTEM SET autovacuum = off");
+        leader.sql("SELECT pg_reload_conf()");
+        // Otherwise it logs a snapshot every 15 s, and the first reads prune the catalogs.
+        writer.signal(Signal.STOP);
+        try {
+            leader.sql("VACUUM FREEZE");
+            leader.sql("SELECT pg_switch_wal()");
+            rewinds();
+        } finally {
+            writer.signal(Signal.CONT);
+        }
     }
 
     @Test

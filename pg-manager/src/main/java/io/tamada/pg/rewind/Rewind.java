@@ -23,6 +23,7 @@ import io.tamada.pg.storage.Intent;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,11 +126,29 @@ public final class Rewind {
             instance.intents.write(
                     Intent.of(Intent.Kind.REWIND, instance.version().majorText(), Map.of()));
             CommandResult result = rewind(instance, source, login, archive);
+            if (result.succeeded()) {
+                writeWal(instance, address);
+            }
             return result.succeeded()
                     ? succeeded(instance, lost, progress)
                     : failed(instance, address, result);
         } catch (IOException e) {
             return new TaskResult.Failed("could not run pg_rewind: " + e, true);
+        }
+    }
+
+    /// The rewound data is consistent only at the source's WAL insert position. An idle source may
+    /// not have flushed that far, and after a page header no record ends there. A commit passes it,
+    /// and needs no privilege.
+    private static void writeWal(PostgresInstance instance, ServerAddress source) {
+        try (Connection connection = Sql.open(SourceCheck.target(instance, source))) {
+            Sql.execute(connection, "SET synchronous_commit TO local");
+            Sql.execute(connection, "SELECT txid_current()");
+        } catch (SQLException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not make the source write WAL, so this standby accepts connections only after the next write there: {0}",
+                    Sql.problem(e));
         }
     }
 
