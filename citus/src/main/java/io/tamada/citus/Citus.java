@@ -4,6 +4,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
@@ -93,8 +94,13 @@ public final class Citus implements AutoCloseable {
     }
 
     /// Describes each group whose rows in `pg_dist_node` could not be corrected for 30 s, with the
-    /// last error. Empty except on the coordinator's primary.
+    /// last error. Empty except on the coordinator's primary. The control from [#over] reports them
+    /// as alarms.
     public List<String> problems() {
+        return currentProblems().stream().map(Problem::message).toList();
+    }
+
+    private List<Problem> currentProblems() {
         Coordinator here = coordinator;
         return here == null ? List.of() : here.problems();
     }
@@ -111,6 +117,11 @@ public final class Citus implements AutoCloseable {
 
     /// The Citus actions that accompany the engine's tasks.
     private final class MemberHooks implements CitusPostgres.Hooks {
+
+        @Override
+        public List<Problem> problems() {
+            return currentProblems();
+        }
 
         @Override
         public void beforeStop() throws InterruptedException {

@@ -2,12 +2,15 @@ package io.tamada.citus;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps the PostgreSQL server of a Citus group. Runs the engine's tasks unchanged, and announces
@@ -27,6 +30,11 @@ final class CitusPostgres extends RelayedPostgres {
 
         /// Sets up Citus in a new database.
         TaskResult afterBootstrap();
+
+        /// Returns the problems of Citus, which become alarms of the member.
+        default List<Problem> problems() {
+            return List.of();
+        }
     }
 
     private final Hooks hooks;
@@ -117,5 +125,10 @@ final class CitusPostgres extends RelayedPostgres {
         LocalPostgres now = super.look(by);
         seen = now;
         return now;
+    }
+
+    @Override
+    public List<Problem> currentProblems() {
+        return Stream.concat(super.currentProblems().stream(), hooks.problems().stream()).toList();
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,7 +93,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    List<String> problems() {
+    List<Problem> problems() {
         return differences.problems();
     }
 

@@ -1,86 +1,59 @@
 package io.tamada.citus;
 
-import io.tamada.ha.time.Deadline;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The groups whose rows in `pg_dist_node` are not what they should be, since when, and why.
-///
-/// A difference is normal for some seconds after every primary change. Only one that lasts is a
-/// problem.
+/// The groups whose rows in `pg_dist_node` are not what they should be. That is normal for some
+/// seconds after every primary change.
 final class Differences {
 
-    private static final System.Logger LOG = System.getLogger(Differences.class.getName());
+    private static final AlarmCode CODE = AlarmCode.critical("citus_node_differs");
 
     /// Citus retries the synchronization of its metadata every 5 s.
     static final Duration GRACE = Duration.ofSeconds(30);
 
-    /// @param error the last error; null if no attempt has failed
-    private record Difference(Deadline graceEnds, @Nullable String error) {}
-
-    private final TimeSource time;
-    private final Map<Integer, Difference> groups = new TreeMap<>();
-    private List<String> logged = List.of();
+    private final Reconciler rows;
 
     Differences(TimeSource time) {
-        this.time = time;
+        rows =
+                new Reconciler(
+                        time,
+                        CODE,
+                        GRACE,
+                        "fix the cause, and the coordinator will retry automatically");
     }
 
-    /// Records which groups differ now, and logs the problems that are new.
-    synchronized void observed(Set<Integer> differing) {
-        groups.keySet().retainAll(differing);
-        differing.forEach(group -> groups.computeIfAbsent(group, _ -> fresh()));
-        List<String> problems = problems();
-        for (String problem : problems) {
-            if (!logged.contains(problem)) {
-                LOG.log(System.Logger.Level.WARNING, "Citus: {0}", problem);
-            }
-        }
-        logged = problems;
+    /// Records which groups differ now.
+    void observed(Set<Integer> differing) {
+        rows.retainOnly(differing.stream().map(String::valueOf).toList());
+        differing.forEach(this::differs);
     }
 
-    synchronized void failed(int group, @Nullable String cause) {
-        Difference before = groups.getOrDefault(group, fresh());
-        String error = String.valueOf(cause);
-        groups.put(group, new Difference(before.graceEnds(), error));
-        if (!error.equals(before.error())) {
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "Citus: could not update group {0} in pg_dist_node, will retry: {1}",
-                    Integer.toString(group),
-                    error);
-        }
+    void failed(int group, @Nullable String cause) {
+        differs(group);
+        rows.failed(String.valueOf(group), String.valueOf(cause));
     }
 
-    private Difference fresh() {
-        return new Difference(Deadline.after(time, GRACE), null);
+    private void differs(int group) {
+        rows.observed(
+                String.valueOf(group), "could not update group " + group + " in pg_dist_node");
     }
 
-    synchronized boolean lasts(int group) {
-        Difference difference = groups.get(group);
-        return difference != null && difference.graceEnds().hasPassed();
+    boolean lasts(int group) {
+        return rows.lasts(String.valueOf(group));
     }
 
-    synchronized boolean anyIsRecent() {
-        return groups.keySet().stream().anyMatch(group -> !lasts(group));
+    boolean anyIsRecent() {
+        return rows.anyIsRecent();
     }
 
-    /// Describes each difference that lasts and whose correction has failed.
-    synchronized List<String> problems() {
-        List<String> problems = new ArrayList<>();
-        groups.forEach((group, difference) -> {
-            if (lasts(group) && difference.error() != null) {
-                problems.add(
-                        "could not update group %d in pg_dist_node: %s"
-                                .formatted(group, difference.error()));
-            }
-        });
-        return problems;
+    List<Problem> problems() {
+        return rows.problems();
     }
 }

@@ -21,6 +21,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -218,6 +219,11 @@ public final class KeyValueDcs implements DistributedConfigStore {
     @Override
     public void reload(ConfigDocument section) {
         store.reload(section);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return store.problems();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -90,6 +91,11 @@ public interface KeyValueStore extends AutoCloseable {
 
     /// See [io.tamada.ha.dcs.DistributedConfigStore#reload].
     default void reload(ConfigDocument section) {}
+
+    /// See [io.tamada.ha.dcs.DistributedConfigStore#problems].
+    default List<Problem> problems() {
+        return List.of();
+    }
 
     /// See [io.tamada.ha.dcs.DistributedConfigStore#servers].
     default Optional<StoreServers> servers() {

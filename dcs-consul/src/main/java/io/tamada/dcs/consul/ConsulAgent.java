@@ -5,11 +5,13 @@ import io.tamada.ha.time.Deadline;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.model.ConsulResponse;
 import org.kiwiproject.consul.model.agent.Registration;
+import org.kiwiproject.consul.model.health.Service;
 import org.kiwiproject.consul.model.kv.Operation;
 import org.kiwiproject.consul.model.kv.TxResponse;
 import org.kiwiproject.consul.model.kv.Value;
@@ -133,6 +135,11 @@ final class ConsulAgent implements AutoCloseable {
                                 body.withObjectProperty("Check")
                                         .put("TLSServerName", tlsServerName)),
                 by);
+    }
+
+    /// The services of the local agent that the token may read, by ID.
+    Answer<Map<String, Service>> services(Deadline by) throws InterruptedException {
+        return idempotent(Call.of(consul -> consul.agentClient().getServices()), by);
     }
 
     Answer<String> deregister(String id, Deadline by) throws InterruptedException {

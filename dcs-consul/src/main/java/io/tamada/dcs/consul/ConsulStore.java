@@ -8,6 +8,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.model.kv.TxResponse;
 import org.kiwiproject.consul.model.kv.Value;
+import org.kiwiproject.consul.model.session.Session;
 import org.kiwiproject.consul.option.ConsistencyMode;
 
 /// Stores one cluster's keys in Consul. Each write is one transaction, including the move of a key
@@ -277,6 +279,11 @@ final class ConsulStore implements KeyValueStore {
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         return closed ? new SessionResult.Unknown(CLOSED) : sessions.renew(session, ownedKey, by);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return service == null ? List.of() : service.problems();
     }
 
     @Override

@@ -1,43 +1,56 @@
 package io.tamada.dcs.consul;
 
 import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kiwiproject.consul.model.health.Service;
 
-/// Keeps the Consul service in sync with the member's published status. It runs in the background
-/// and retries until it succeeds, because an idle member writes its key only once.
+/// Keeps the Consul service in sync with the member's published status. It runs in the background,
+/// because an idle member writes its key only once, and Consul may lose or remove the service.
 final class ServiceRegistration implements AutoCloseable {
 
-    private static final System.Logger LOG = System.getLogger(ServiceRegistration.class.getName());
+    private static final AlarmCode CODE = AlarmCode.critical("consul_service_differs");
+    private static final Duration GRACE = Duration.ofSeconds(15);
     private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final ConsulAgent agent;
     private final ServiceEntry.Template template;
     private final TimeSource time;
     private final String key;
-    private final CountDownLatch closed = new CountDownLatch(1);
-
-    private @Nullable ServiceEntry wanted;
-    private @Nullable ServiceEntry registered;
-
-    /// False while the state in Consul is unknown: an earlier process may have left a registration.
-    private boolean known;
-
-    private boolean failing;
+    private final Reconciler service;
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile @Nullable ServiceEntry wanted;
+    private volatile boolean closed;
     private @Nullable Thread working;
+
+    /// What Consul last accepted from this process. Its tags are not read back, because other tools
+    /// may override them. Used only by the background thread.
+    private @Nullable ServiceEntry accepted;
 
     ServiceRegistration(ConsulAgent agent, ServiceEntry.Template template, TimeSource time) {
         this.agent = agent;
         this.template = template;
         this.time = time;
         this.key = KeyPaths.MEMBERS + template.member();
+        this.service =
+                new Reconciler(
+                        time,
+                        CODE,
+                        GRACE,
+                        "clients may not find this member; check the Consul agent, and that consul.token has service:write");
     }
 
     /// Records a write of a key. The value is null for a deletion.
@@ -45,99 +58,113 @@ final class ServiceRegistration implements AutoCloseable {
         if (!which.equals(key)) {
             return;
         }
+        ServiceEntry before = wanted;
         wanted = value == null ? null : template.of(value);
-        if (working == null && !isUpToDate()) {
+        if (working == null) {
             working = Thread.ofVirtual().name("consul-service").start(this::work);
+        } else if (!Objects.equals(before, wanted)) {
+            wakeUps.release();
         }
     }
 
-    /// Makes the next write register the service again, because Consul may have removed it while
-    /// the member was disconnected.
-    synchronized void doubt() {
-        known = false;
+    /// Checks the service now, because Consul may have removed it while the member was
+    /// disconnected.
+    void doubt() {
+        wakeUps.release();
     }
 
-    private synchronized boolean isUpToDate() {
-        return known && Objects.equals(wanted, registered);
+    List<Problem> problems() {
+        return service.problems();
     }
 
     private void work() {
         try {
-            boolean more = true;
-            while (more) {
-                ServiceEntry next = next();
-                String problem = done(next);
-                more = finished(next, problem);
-                if (more && problem != null) {
-                    more = !closed.await(PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+            boolean last;
+            do {
+                last = closed;
+                ServiceEntry entry = wanted;
+                boolean inPlace =
+                        service.reconcile(
+                                "the Consul service " + template.id(),
+                                () -> difference(entry),
+                                () -> order(entry));
+                if (!last) {
+                    Duration pause = inPlace ? template.ttl() : RETRY_INTERVAL;
+                    boolean _ = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+                    wakeUps.drainPermits();
                 }
-            }
+            } while (!last);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized @Nullable ServiceEntry next() {
-        return wanted;
+    private @Nullable String difference(@Nullable ServiceEntry entry)
+            throws IOException, InterruptedException {
+        boolean inPlace = Objects.equals(entry, accepted) && isListed(entry);
+        return inPlace
+                ? null
+                : "the Consul service "
+                        + template.id()
+                        + (entry == null
+                                ? " is still registered"
+                                : " is not registered with the tags " + entry.tags());
     }
 
-    /// True when there is more to do.
-    private synchronized boolean finished(@Nullable ServiceEntry entry, @Nullable String problem) {
-        if (problem == null) {
-            registered = entry;
-            known = true;
-        } else if (!failing) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "cannot register or deregister the Consul service {0}: {1}",
-                    template.id(),
-                    problem);
+    private boolean isListed(@Nullable ServiceEntry entry)
+            throws IOException, InterruptedException {
+        Answer<Map<String, Service>> answer = agent.services(Deadline.after(time, REQUEST_MAX));
+        if (!(answer instanceof Answer.Answered(_, _, Map<String, Service> services, _))
+                || services == null) {
+            throw new IOException(error(answer));
         }
-        failing = problem != null;
-        boolean more = !isUpToDate();
-        if (!more) {
-            working = null;
-        }
-        return more;
+        Service found = services.get(template.id());
+        return entry == null
+                ? found == null
+                : found != null
+                        && found.getAddress().equals(entry.address())
+                        && found.getPort() == entry.port();
     }
 
-    /// Null on success, else the problem.
-    private @Nullable String done(@Nullable ServiceEntry entry) throws InterruptedException {
+    private @Nullable String order(@Nullable ServiceEntry entry) throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
-        Answer<String> answer =
-                entry == null
-                        ? agent.deregister(template.id(), by)
-                        : agent.register(
+        if (entry == null) {
+            // The list shows whether it is gone; for an unknown service Consul returns an error.
+            accepted = null;
+            return error(agent.deregister(template.id(), by));
+        }
+        String error =
+                error(
+                        agent.register(
                                 template.registration(entry),
                                 template.settings().tlsServerName(),
-                                by);
+                                by));
+        accepted = error == null ? entry : null;
+        return error;
+    }
+
+    private static @Nullable String error(Answer<?> answer) {
         return switch (answer) {
-            case Answer.NoResponse(String problem, _) -> problem;
-            case Answer.Answered<String> answered -> {
-                // Deregistering an unknown service succeeds, although Consul returns 404 or 500.
-                boolean unknown =
-                        entry == null
-                                && (answered.status() == 404
-                                        || answered.error().contains("Unknown service"));
-                yield answered.isOk() || unknown ? null : answered.problem();
-            }
+            case Answer.NoResponse<?> none -> none.problem();
+            case Answer.Answered<?> answered -> answered.isOk() ? null : answered.problem();
         };
     }
 
-    /// Waits briefly for a deregistration in progress.
+    /// Waits briefly for the last change, which is usually the deregistration.
     @Override
     public void close() {
-        closed.countDown();
+        closed = true;
+        wakeUps.release();
         Thread running;
         synchronized (this) {
             running = working;
         }
-        if (running != null) {
-            try {
-                running.join(CLOSE_TIMEOUT);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+        try {
+            if (running != null && !running.join(CLOSE_TIMEOUT)) {
+                running.interrupt();
             }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -3,10 +3,10 @@ package io.tamada.dcs.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.testkit.Eventually;
+import io.tamada.testkit.ManualTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class ServiceRegistrationTest {
@@ -14,37 +14,62 @@ class ServiceRegistrationTest {
     private static final String RUNNING =
             "{\"state\":\"running\",\"role\":\"primary\",\"conn_url\":\"postgres://h/p\",\"api_url\":\"http://h:8008/patroni\"}";
 
-    /// What the agent was asked.
-    private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+    private static final String LISTED =
+            """
+            {"demo/a": {"ID": "demo/a", "Service": "demo", "Address": "h", "Port": 5432, "Tags": [], "Meta": {}}}\
+            """;
 
-    /// The first answer is an error.
+    private final ManualTime time = new ManualTime();
+    private volatile boolean refuses;
+    private volatile boolean registered;
+
     private AgentDouble.Reply answer(String path) {
-        String status = asked.isEmpty() ? "500 Not now" : "200 OK";
-        asked.add(path);
-        return new AgentDouble.Reply(status, "");
+        if (path.startsWith("/v1/agent/services")) {
+            return new AgentDouble.Reply("200 OK", registered ? LISTED : "{}");
+        }
+        if (refuses) {
+            return new AgentDouble.Reply("403 Forbidden", "Permission denied");
+        }
+        registered = path.equals("/v1/agent/service/register");
+        return new AgentDouble.Reply("200 OK", "");
     }
 
     @Test
-    void what_failed_is_tried_again_though_the_member_has_nothing_new_to_tell() throws Exception {
+    void what_failed_or_was_lost_is_registered_again_though_the_member_has_nothing_new_to_tell()
+            throws Exception {
         ServiceEntry.Template template =
                 new ServiceEntry.Template(
                         "demo",
                         "a",
                         new ConsulSettings.Service(List.of(), "5s", null),
-                        Duration.ofSeconds(30));
+                        Duration.ofMillis(100));
         try (AgentDouble agent = new AgentDouble(this::answer);
                 ConsulAgent http = agent.client();
-                ServiceRegistration service =
-                        new ServiceRegistration(http, template, Stores.TIME)) {
+                ServiceRegistration service = new ServiceRegistration(http, template, time)) {
+            refuses = true;
             service.written("members/a", RUNNING);
-            Eventually.await("it is tried again", () -> asked.size() > 1);
+            await(
+                    "the error is reported",
+                    () -> service.problems().toString().contains("Permission denied"));
+
+            refuses = false;
+            await("it is tried again", () -> service.problems().isEmpty());
+            assertThat(registered).isTrue();
+
+            registered = false;
+            await("a lost service is registered again", () -> registered);
+
             service.written("members/a", null);
-            Eventually.await("it is deregistered", () -> asked.size() > 2);
+            await("it is deregistered", () -> !registered);
         }
-        assertThat(asked)
-                .containsExactly(
-                        "/v1/agent/service/register",
-                        "/v1/agent/service/register",
-                        "/v1/agent/service/deregister/demo%2Fa");
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        Eventually.await(
+                what,
+                () -> {
+                    time.advance(Duration.ofMillis(200));
+                    return condition.getAsBoolean();
+                });
     }
 }

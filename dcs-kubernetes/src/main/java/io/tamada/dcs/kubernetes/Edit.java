@@ -88,5 +88,15 @@ sealed interface Edit {
         record Denied(String problem) implements Result {}
 
         record Unknown(String problem) implements Result {}
+
+        /// Returns why the edit is not known to be applied; null if it is.
+        default @Nullable String error() {
+            return switch (this) {
+                case Done _ -> null;
+                case Refused(String reason) -> reason;
+                case Denied(String problem) -> problem;
+                case Unknown(String problem) -> problem;
+            };
+        }
     }
 }

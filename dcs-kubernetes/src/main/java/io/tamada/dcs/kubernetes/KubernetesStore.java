@@ -20,6 +20,7 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -29,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,9 +41,6 @@ final class KubernetesStore implements DistributedConfigStore {
 
     private static final Revision GONE = new Revision("gone");
     private static final String NO_POD = "pod not found";
-
-    /// The maximum time for which updating the pod's labels may delay a lease result.
-    private static final Duration LABELLING_MAX = Duration.ofSeconds(1);
 
     private static final DcsCapabilities CAPABILITIES =
             new DcsCapabilities(
@@ -65,8 +62,7 @@ final class KubernetesStore implements DistributedConfigStore {
     private final ClusterDecoder decoder = new ClusterDecoder();
     private final ChangeHints hints;
 
-    /// The last published status if its labels are waiting for the lease; otherwise null.
-    private final AtomicReference<@Nullable MemberStatus> waiting = new AtomicReference<>();
+    private final Routing routing;
 
     private volatile boolean closed;
 
@@ -122,6 +118,7 @@ final class KubernetesStore implements DistributedConfigStore {
                         },
                         time);
         this.leadership = new Leadership(objects, leader, clock, time);
+        this.routing = new Routing(settings, api, pods, time);
     }
 
     @Override
@@ -145,9 +142,20 @@ final class KubernetesStore implements DistributedConfigStore {
     /// deliver all other changes.
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
-        return !closed && objects.isLive() && pods.isLive() && clock.isFresh()
-                ? new ReadResult.Seen(decoder.decode(entries()))
-                : read(by);
+        ReadResult result =
+                !closed && objects.isLive() && pods.isLive() && clock.isFresh()
+                        ? new ReadResult.Seen(decoder.decode(entries()))
+                        : read(by);
+        if (result instanceof ReadResult.Seen) {
+            routing.label(false, by);
+            routing.createServices(by);
+        }
+        return result;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return Stream.concat(leadership.problems().stream(), routing.problems().stream()).toList();
     }
 
     private List<Entry> entries() {
@@ -183,6 +191,7 @@ final class KubernetesStore implements DistributedConfigStore {
         return switch (key) {
             case DcsKey.Single single -> put(single, null, when, by);
             case DcsKey.Member(MemberName name) -> {
+                routing.published(null);
                 Map<String, @Nullable String> nothing =
                         Collections.singletonMap(Layout.MEMBER, null);
                 yield written(
@@ -218,8 +227,12 @@ final class KubernetesStore implements DistributedConfigStore {
                     return Edit.Put.of(annotations, !(when instanceof Precondition.Whatever));
                 };
         Edit.Result result = objects.edit(name, author, by);
-        if (result instanceof Edit.Result.Done(_, boolean created) && created) {
-            createHeadlessService(name, by);
+        // The leader object already has the Service that clients use.
+        if (result instanceof Edit.Result.Done(_, boolean created)
+                && created
+                && settings.endpoint() != null
+                && !name.equals(layout.prefix())) {
+            routing.needService(name, by);
         }
         return written(
                 result,
@@ -227,21 +240,6 @@ final class KubernetesStore implements DistributedConfigStore {
                     Entry now = Layout.entry(key, after);
                     return now == null ? GONE : now.revision();
                 });
-    }
-
-    /// Creates a headless Service for an Endpoints object, because Kubernetes deletes Endpoints
-    /// without a Service of the same name. The leader object already has the Service that clients
-    /// use.
-    private void createHeadlessService(String name, Deadline by) throws InterruptedException {
-        if (settings.endpoint() != null && !name.equals(layout.prefix())) {
-            Map<String, Object> service =
-                    Map.of(
-                            "metadata",
-                                    Map.of("name", name, "labels", objects.kind().clusterLabels()),
-                            "spec", Map.of("clusterIP", "None"));
-            // It may already exist. A missing permission has been logged.
-            Answer _ = api.ask(ApiRequest.create(settings.namespace(), "services", service), by);
-        }
     }
 
     /// Returns why the precondition fails, or null if it holds.
@@ -262,7 +260,7 @@ final class KubernetesStore implements DistributedConfigStore {
             throws InterruptedException {
         String name = status.name().value();
         boolean serves = status.knownRole().filter(RoleLabels::isLeading).isPresent();
-        waiting.set(null);
+        routing.published(null);
         Edit.Author author =
                 pod -> {
                     if (pod == null) {
@@ -287,10 +285,8 @@ final class KubernetesStore implements DistributedConfigStore {
                             + "; the member name must equal the pod name";
             return new WriteResult.Refused(api.errorLog().about(problem));
         }
-        if (serves
-                && result instanceof Edit.Result.Done(KubeObject pod, _)
-                && !pod.labels().containsKey(settings.roles().name())) {
-            waiting.set(status);
+        if (result instanceof Edit.Result.Done) {
+            routing.published(status);
         }
         Endpoint endpoint = settings.endpoint();
         if (endpoint != null && result instanceof Edit.Result.Done(KubeObject pod, _)) {
@@ -313,19 +309,9 @@ final class KubernetesStore implements DistributedConfigStore {
     /// agent restart, the member may already be primary before the grant, and may not publish a new
     /// status for a long time.
     private LeaseResult labelled(LeaseResult result, Deadline by) throws InterruptedException {
-        MemberStatus status = waiting.get();
-        if (status != null && result instanceof LeaseResult.Granted) {
-            Map<String, @Nullable String> labels = settings.roles().of(status, true);
-            Edit.Author author =
-                    pod ->
-                            pod == null || !status.equals(waiting.get())
-                                    ? new Edit.Refuse("a newer member status was published")
-                                    : new Edit.Put(Map.of(), labels, null, true);
-            Deadline soon = by.within(LABELLING_MAX);
-            // A failure is retried after the next renewal.
-            if (pods.edit(status.name().value(), author, soon) instanceof Edit.Result.Done) {
-                waiting.compareAndSet(status, null);
-            }
+        if (result instanceof LeaseResult.Granted) {
+            routing.label(true, by);
+            routing.createServices(by);
         }
         return result;
     }

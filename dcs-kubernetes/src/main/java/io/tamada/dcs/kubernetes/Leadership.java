@@ -6,7 +6,9 @@ import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Acquires, renews and releases the leader lease, which is a record in the leader object. Each
 /// write is conditional on the object's version, so only one of several concurrent writes succeeds.
 final class Leadership {
-
-    private static final System.Logger LOG = System.getLogger(Leadership.class.getName());
 
     /// The lease that this process holds.
     ///
@@ -37,7 +37,7 @@ final class Leadership {
     /// The leader's client addresses; null while this member does not manage them.
     private volatile @Nullable List<?> endpoint;
 
-    private volatile String loggedProblem = "";
+    private final Reconciler addresses;
 
     /// @param object the leader object's name
     Leadership(KubeObjects objects, String object, LeaderClock clock, TimeSource time) {
@@ -45,6 +45,7 @@ final class Leadership {
         this.object = object;
         this.clock = clock;
         this.time = time;
+        this.addresses = Routing.reconciler(time);
     }
 
     private @Nullable Held current() {
@@ -173,8 +174,8 @@ final class Leadership {
     private void point(Deadline by) throws InterruptedException {
         List<?> wanted = endpoint;
         Held now = current();
-        KubeObject known = objects.cache().objects().get(object);
-        if (wanted == null || now == null || known == null || known.subsets().equals(wanted)) {
+        if (wanted == null || now == null) {
+            addresses.retainOnly(List.of());
             return;
         }
         Edit.Author author =
@@ -182,17 +183,21 @@ final class Leadership {
                         found == null || !isOurs(found, now.record())
                                 ? new Edit.Refuse("this member no longer holds the leader lease")
                                 : Edit.Put.of(Map.of(), true).pointing(wanted);
-        String problem =
-                objects.edit(object, author, by) instanceof Edit.Result.Denied(String said)
-                        ? said
-                        : "";
-        if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "failed to update the leader Endpoints address: {0}",
-                    problem);
-        }
-        loggedProblem = problem;
+        addresses.reconcile(
+                object,
+                () -> {
+                    KubeObject known = objects.cache().objects().get(object);
+                    return known == null || known.subsets().equals(wanted)
+                            ? null
+                            : "the Endpoints object "
+                                    + object
+                                    + " does not have the address of this leader";
+                },
+                () -> objects.edit(object, author, by).error());
+    }
+
+    List<Problem> problems() {
+        return current() == null ? List.of() : addresses.problems();
     }
 
     WriteResult release(LeaseGrant grant, Deadline by) throws InterruptedException {
@@ -202,6 +207,7 @@ final class Leadership {
         }
         held = null;
         endpoint = null;
+        addresses.retainOnly(List.of());
         Edit.Author author =
                 found ->
                         found == null || !isOurs(found, now.record())

@@ -14,6 +14,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.KubernetesServer;
 import io.tamada.testkit.ManualTime;
@@ -167,6 +168,66 @@ class KubernetesAccessTest extends OnApiServer {
         publish(store, "a", MemberRole.DEMOTED);
         granted(store.renewLeader(new LeaseRenewal(held, TTL), soon()));
         assertThat(namespace.object("pods", "a")).doesNotContain("\"role\":\"primary\"");
+    }
+
+    @Test
+    void aRoleLabelThatIsRemovedComesBackOrIsReported() throws Exception {
+        TestNamespace namespace = namespace("a", "b");
+        ManualTime time = new ManualTime();
+        DistributedConfigStore leader = closing(namespace.open("a", TTL, time));
+        DistributedConfigStore standby = closing(namespace.open("b", TTL, time));
+        LeaseGrant held = granted(acquire(leader));
+        publish(leader, "a", MemberRole.PRIMARY);
+        MemberStatus running =
+                MemberStatus.builder(MemberName.of("b"))
+                        .role(MemberRole.REPLICA)
+                        .state(PostgresState.RUNNING)
+                        .build();
+        standby.write(new DcsEntry.Member(running), Precondition.whatever(), soon());
+        server().kubectl("", "label", "pods", "a", "b", "role-", "-n", namespace.name());
+
+        standby.readRecent(soon());
+        assertThat(namespace.object("pods", "b")).contains("\"role\":\"replica\"");
+
+        String role =
+                "/apis/rbac.authorization.k8s.io/v1/namespaces/"
+                        + namespace.name()
+                        + "/roles/tamada";
+        server().ask(
+                        "PUT",
+                        role,
+"""
+metadata: {name: tamada}
+rules:
+  - {apiGroups: [''], resources: [pods], verbs: [get, list]}
+  - {apiGroups: [''], resources: [endpoints], verbs: [get, list, patch]}
+""");
+        Eventually.await(
+                "pods cannot be changed",
+                () ->
+                        !standby.write(
+                                        new DcsEntry.Member(running),
+                                        Precondition.whatever(),
+                                        soon())
+                                .isApplied());
+        leader.read(soon());
+        granted(leader.renewLeader(new LeaseRenewal(held, TTL), soon()));
+        time.advance(Duration.ofSeconds(15));
+        assertThat(leader.problems())
+                .singleElement()
+                .asString()
+                .contains("role=primary", "permission denied to patch pods");
+
+        server().forbid(namespace.name());
+        server().allow(namespace.name(), namespace.mode().role());
+        Eventually.await(
+                "the label is back",
+                () -> {
+                    time.advance(Duration.ofMillis(200));
+                    granted(leader.renewLeader(new LeaseRenewal(held, TTL), soon()));
+                    return leader.problems().isEmpty();
+                });
+        assertThat(namespace.object("pods", "a")).contains("\"role\":\"primary\"");
     }
 
     /// The manifests' settings, and the Endpoints of their Services, have the cluster's labels too.

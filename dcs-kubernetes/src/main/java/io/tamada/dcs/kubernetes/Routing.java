@@ -1,0 +1,130 @@
+package io.tamada.dcs.kubernetes;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.reconcile.Reconciler;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the pod's labels and the headless Services as they should be. An idle member publishes its
+/// status only once, so these are also compared between writes.
+final class Routing {
+
+    private static final AlarmCode CODE = AlarmCode.critical("kubernetes_routing_differs");
+    private static final Duration GRACE = Duration.ofSeconds(15);
+
+    /// The maximum time for which a correction may delay a lease result or a read.
+    private static final Duration CORRECTION_MAX = Duration.ofSeconds(1);
+
+    private static final String LABELS = "pod labels";
+
+    private final KubernetesSettings settings;
+    private final Api api;
+    private final KubeObjects pods;
+    private final Reconciler differences;
+    private final Set<String> missingServices = ConcurrentHashMap.newKeySet();
+
+    /// The status on the pod; null if there is none, or while it is being replaced.
+    private volatile @Nullable MemberStatus published;
+
+    Routing(KubernetesSettings settings, Api api, KubeObjects pods, TimeSource time) {
+        this.settings = settings;
+        this.api = api;
+        this.pods = pods;
+        differences = reconciler(time);
+    }
+
+    /// Creates a tracker for objects that route clients.
+    static Reconciler reconciler(TimeSource time) {
+        return new Reconciler(
+                time,
+                CODE,
+                GRACE,
+                "clients may not reach this member; check the Role of the service account and the admission policies");
+    }
+
+    void published(@Nullable MemberStatus status) {
+        published = status;
+    }
+
+    /// Corrects the labels. Those of a primary are left alone unless the lease has just been
+    /// granted: without the lease it may still serve in failsafe mode.
+    void label(boolean leads, Deadline by) throws InterruptedException {
+        MemberStatus status = published;
+        if (status == null
+                || (!leads && status.knownRole().filter(RoleLabels::isLeading).isPresent())) {
+            return;
+        }
+        String name = status.name().value();
+        Map<String, @Nullable String> labels = settings.roles().of(status, leads);
+        Edit.Author author =
+                pod ->
+                        pod == null || !status.equals(published)
+                                ? new Edit.Refuse("a newer member status was published")
+                                : new Edit.Put(Map.of(), labels, null, true);
+        differences.reconcile(
+                LABELS,
+                () ->
+                        lacks(pods.cache().objects().get(name), labels)
+                                ? "the pod " + name + " does not have the labels " + labels
+                                : null,
+                () -> pods.edit(name, author, by.within(CORRECTION_MAX)).error());
+    }
+
+    private static boolean lacks(@Nullable KubeObject pod, Map<String, @Nullable String> labels) {
+        return pod != null
+                && labels.entrySet().stream()
+                        .anyMatch(label ->
+                                !Objects.equals(
+                                        pod.labels().get(label.getKey()), label.getValue()));
+    }
+
+    /// Creates a headless Service for a new Endpoints object, because Kubernetes deletes Endpoints
+    /// without a Service of the same name.
+    void needService(String name, Deadline by) throws InterruptedException {
+        missingServices.add(name);
+        createServices(by);
+    }
+
+    /// Retries the Services whose creation failed.
+    void createServices(Deadline by) throws InterruptedException {
+        for (String name : missingServices) {
+            differences.reconcile(
+                    name,
+                    () ->
+                            missingServices.contains(name)
+                                    ? "the headless Service " + name + " does not exist"
+                                    : null,
+                    () -> createService(name, by.within(CORRECTION_MAX)));
+        }
+    }
+
+    private @Nullable String createService(String name, Deadline by) throws InterruptedException {
+        Map<String, Object> service =
+                Map.of(
+                        "metadata", Map.of("name", name, "labels", pods.kind().clusterLabels()),
+                        "spec", Map.of("clusterIP", "None"));
+        return switch (api.ask(ApiRequest.create(settings.namespace(), "services", service), by)) {
+            // Without the permission, which has been logged, the manifests must supply the Service.
+            case Answer.Answered answered
+                    when answered.isOk() || answered.isConflict() || answered.status() == 403 -> {
+                missingServices.remove(name);
+                yield null;
+            }
+            case Answer.Answered answered -> answered.problem();
+            case Answer.NoResponse(String problem, _) -> problem;
+        };
+    }
+
+    List<Problem> problems() {
+        return differences.problems();
+    }
+}
