@@ -31,10 +31,12 @@ final class ClusterWatch implements Subscription {
 
     private void follow() {
         List<Object> reported = null;
+        boolean failing = false;
         while (!closed && Pauses.inRealTime(POLL_INTERVAL, changed)) {
             changed.drainPermits();
             try {
                 ClusterState state = ClusterState.of(dcs.read());
+                failing = false;
                 List<Object> now = withoutPositions(state);
                 if (!now.equals(reported)) {
                     reported = now;
@@ -42,9 +44,10 @@ final class ClusterWatch implements Subscription {
                 }
             } catch (ClientException e) {
                 LOG.log(
-                        System.Logger.Level.DEBUG,
+                        failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "Could not read the DCS; retrying: {0}",
                         e.getMessage());
+                failing = true;
             } catch (RuntimeException e) {
                 LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
             }

@@ -137,7 +137,7 @@ final class DynamicCache implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.DEBUG, "Failed to delete {0}: {1}", file, e.toString());
+            LOG.log(System.Logger.Level.WARNING, "Failed to delete {0}: {1}", file, e.toString());
         }
     }
 

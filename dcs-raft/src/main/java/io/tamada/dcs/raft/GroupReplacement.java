@@ -79,7 +79,7 @@ final class GroupReplacement {
                 return;
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot mark the data as superseded", e);
+            LOG.log(System.Logger.Level.WARNING, "cannot mark the data as superseded", e);
         } catch (InterruptedException | RejectedExecutionException _) {
             // The node is being closed.
             return;

@@ -197,7 +197,7 @@ final class SharedConnection implements AutoCloseable {
         } catch (Exception e) {
             System.getLogger(SharedConnection.class.getName())
                     .log(
-                            System.Logger.Level.DEBUG,
+                            System.Logger.Level.WARNING,
                             "failed to replace the ZooKeeper connection",
                             e);
         }

@@ -4,6 +4,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
+import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs the checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most
 /// one runs at a time.
 public final class PromotionCheckpoint {
+
+    private static final System.Logger LOG = System.getLogger(PromotionCheckpoint.class.getName());
 
     private static final Duration STALL = Duration.ofSeconds(10);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
@@ -55,7 +58,10 @@ public final class PromotionCheckpoint {
                 instance.sql.execute(REQUEST_ONLY);
             }
         } catch (SQLException e) {
-            // The statement timed out, or the server has stopped.
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The checkpoint after the promotion has not completed, and will be requested again: {0}",
+                    Sql.problem(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

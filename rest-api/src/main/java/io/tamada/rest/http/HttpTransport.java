@@ -111,13 +111,19 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     private void acceptAll() {
+        boolean failing = false;
         while (!closing) {
             try {
                 admit(server.accept());
+                failing = false;
             } catch (IOException | RejectedExecutionException e) {
                 if (!closing) {
                     // Usually the process has no file descriptor left.
-                    LOG.log(Level.DEBUG, "could not accept a connection: {0}", e);
+                    LOG.log(
+                            failing ? Level.DEBUG : Level.WARNING,
+                            "could not accept a connection: {0}",
+                            e.toString());
+                    failing = true;
                     LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
                 }
             }
