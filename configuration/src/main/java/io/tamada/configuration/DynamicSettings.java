@@ -147,6 +147,11 @@ final class DynamicSettings {
                                     seconds(0),
                                     "Time for which the replication slot of an absent member is retained.")
                             .or("1800"),
+                    dynamic(
+                                    "manage_synchronized_standby_slots",
+                                    FLAG,
+                                    "In synchronous mode on PostgreSQL 17 and later, sets `synchronized_standby_slots` to the slots of the synchronous standbys.")
+                            .or("false"),
                     dynamic("slots", MAPPING, "Permanent replication slots, by name."),
                     dynamic("permanent_slots", MAPPING, "Legacy name of `slots`."),
                     dynamic("permanent_replication_slots", MAPPING, "Legacy name of `slots`."),

@@ -89,12 +89,14 @@ class ArchitectureTest {
                     Set.of("model", "time"),
                     "port",
                     Set.of("model", "time", "dcs"),
+                    "reconcile",
+                    Set.of("model", "time"),
                     "health",
                     Set.of("model"),
                     "policy",
                     Set.of("model", "time", "dcs", "port", "health", ""),
                     "runtime",
-                    Set.of("model", "time", "dcs", "port", "policy", ""),
+                    Set.of("model", "time", "dcs", "port", "reconcile", "policy", ""),
                     "",
                     Set.of("model", "time", "dcs", "port", "policy", "runtime"));
 

@@ -5,11 +5,17 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.RestSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The effective settings: the local configuration merged over the dynamic configuration. They are
@@ -21,8 +27,12 @@ final class LiveSettings {
     private volatile LocalConfiguration local;
     private volatile @Nullable HaAgent agent;
     private volatile @Nullable MemberSettings lastMember;
+    private volatile Function<PostgresSettings, String> address = PostgresSettings::connUrl;
+    private @Nullable Inputs lastInputs;
     private volatile String lastProblem = "";
     private volatile List<String> lastUnusable = List.of();
+
+    private record Inputs(PostgresSettings postgres, RestSettings rest) {}
 
     LiveSettings(LocalConfiguration local) {
         this.local = local;
@@ -103,13 +113,40 @@ final class LiveSettings {
         }
     }
 
-    MemberSettings member(PostgresSettings postgres, RestSettings rest) {
+    /// Returns a control that makes the member's address follow the running server after each
+    /// probe.
+    PostgresControl addressedBy(PostgresManager manager) {
+        address = manager::connUrl;
+        return new RelayedPostgres(manager) {
+            @Override
+            public LocalPostgres look(Deadline by) throws InterruptedException {
+                LocalPostgres seen = super.look(by);
+                updateAddress();
+                return seen;
+            }
+        };
+    }
+
+    private synchronized void updateAddress() {
+        HaAgent running = agent;
+        MemberSettings before = lastMember;
+        Inputs inputs = lastInputs;
+        if (running != null
+                && before != null
+                && inputs != null
+                && !address.apply(inputs.postgres()).equals(before.connUrl())) {
+            running.reload(member(inputs.postgres(), inputs.rest()));
+        }
+    }
+
+    synchronized MemberSettings member(PostgresSettings postgres, RestSettings rest) {
+        lastInputs = new Inputs(postgres, rest);
         LocalConfiguration own = local;
         MemberSettings member =
                 new MemberSettings(
                         own.name(),
                         rest.apiUrl(),
-                        postgres.connUrl(),
+                        address.apply(postgres),
                         own.tags(),
                         own.mayInitialize(),
                         postgres.useRewind(),

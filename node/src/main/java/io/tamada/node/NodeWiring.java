@@ -126,7 +126,8 @@ final class NodeWiring {
                 pooling == null
                         ? null
                         : added(parts, new Poolers(pooling, () -> psql(live.local()), peers, time));
-        PostgresControl control = citus == null ? postgres : added(parts, citus).over(postgres);
+        PostgresControl server = live.addressedBy(postgres);
+        PostgresControl control = citus == null ? server : added(parts, citus).over(server);
 
         HaAgent agent =
                 HaAgent.builder()

@@ -27,6 +27,7 @@ import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
+import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
@@ -38,6 +39,7 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PromotionCheckpoint;
+import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.Tasks;
@@ -86,6 +88,8 @@ public final class PostgresManager implements PostgresControl {
     private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
     private final HealthWatch health;
+    private final ServerReadBack readBack;
+    private final PublishedAddress address = new PublishedAddress();
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
     private final ReplicationSlots slots;
@@ -141,6 +145,7 @@ public final class PostgresManager implements PostgresControl {
         walDetector = new MissingWalDetector(time, changes);
         look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
         health = new HealthWatch(time, memory, walDetector, changes, () -> instance);
+        readBack = new ServerReadBack(time);
         checkpoint = new PromotionCheckpoint(time, changes);
         target = new TargetTimeline(time);
         configuration = new Configuration(time, memory, callbacks, target);
@@ -238,6 +243,13 @@ public final class PostgresManager implements PostgresControl {
         return obstacle != null ? obstacle : now.foreignContent();
     }
 
+    /// Returns the URL to publish under these settings. It is [PostgresSettings#connUrl], except
+    /// that a host or port at which the running server does not listen yet is withheld until its
+    /// restart.
+    public String connUrl(PostgresSettings settings) {
+        return settings.server().connUrl(address.of(instance, settings.server()));
+    }
+
     /// Opens a superuser connection to the running server, for work outside the HA engine.
     ///
     /// @param timeout how long to wait for each response
@@ -270,6 +282,7 @@ public final class PostgresManager implements PostgresControl {
                                 ? new HistoryFiles(now.data).newest(promotions.timeline())
                                 : 0);
         health.update(seen);
+        readBack.update(now, seen);
         return seen;
     }
 
@@ -337,6 +350,7 @@ public final class PostgresManager implements PostgresControl {
         return Stream.of(
                         memory.taskProblems.current(),
                         checkpoint.problems(),
+                        readBack.problems(),
                         configuration.problems(),
                         callbacks.problems(instance.settings))
                 .flatMap(List::stream)
@@ -417,7 +431,11 @@ public final class PostgresManager implements PostgresControl {
         health.taskBegins(task);
         try {
             configuration.join(now);
-            return tasks.run(now, task, progress);
+            TaskResult result = tasks.run(now, task, progress);
+            if (task instanceof PostgresTask.CopyLogicalSlots) {
+                slots.copyEnded(result);
+            }
+            return result;
         } catch (InterruptedException e) {
             return new TaskResult.Cancelled();
         } catch (RuntimeException e) {

@@ -34,6 +34,7 @@ final class MemberPublisher {
 
     private @Nullable MemberStatus published;
     private @Nullable MemberStatus publishedStanding;
+    private @Nullable String error;
     private long publishedAt;
     private long keptAt;
     private Duration keptFor = Duration.ZERO;
@@ -67,6 +68,11 @@ final class MemberPublisher {
             write(now, by);
             publishedStanding = standing;
         }
+    }
+
+    /// Returns why the last write of the member key failed; null if it did not.
+    @Nullable String error() {
+        return error;
     }
 
     /// False if keys in this DCS do not expire.
@@ -105,9 +111,13 @@ final class MemberPublisher {
 
     private void write(MemberStatus now, Deadline by) throws InterruptedException {
         long at = time.nanos();
-        boolean applied =
-                store.write(new DcsEntry.Member(now), Precondition.whatever(), by).isApplied();
-        published = applied ? now : null;
+        error =
+                switch (store.write(new DcsEntry.Member(now), Precondition.whatever(), by)) {
+                    case WriteResult.Applied _ -> null;
+                    case WriteResult.Refused(String reason) -> reason;
+                    case WriteResult.Unknown(String problem) -> problem;
+                };
+        published = error == null ? now : null;
         publishedAt = at;
     }
 

@@ -65,6 +65,7 @@ final class StatusPublisher {
     private final TaskSlot tasks;
     private final Journal journal;
     private final MemberPublisher publisher;
+    private final FailedActions failures;
     private final String software;
     private final List<HaListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -91,6 +92,7 @@ final class StatusPublisher {
         this.journal = journal;
         this.software = software;
         this.publisher = new MemberPublisher(context.store(), context.time());
+        this.failures = new FailedActions(context.time());
         this.refreshLimiter = new RefreshRateLimiter(context.time().nanos());
         this.status = before();
         this.lastEmitted = status;
@@ -186,6 +188,9 @@ final class StatusPublisher {
 
     void publish(Observation seen, Step step, long nextCycleNanos, TurnTimes times)
             throws InterruptedException {
+        failures.cycleEnded(
+                seen.evidence().outcomes(),
+                seen.store() instanceof StoreAnswer.Seen ? publisher.error() : null);
         HaStatus now =
                 snapshot(
                         seen,
@@ -268,6 +273,7 @@ final class StatusPublisher {
                 .filter(text -> reported.stream().noneMatch(known -> known.text().equals(text)))
                 .toList()
                 .forEach(text -> reported.add(AlarmCode.OTHER.problem(text, "")));
+        reported.addAll(failures.problems());
         reported.addAll(context.store().problems());
         reported.addAll(context.problems().get());
         List<Alarm> current = alarms.of(seen, step, postgres, reported);

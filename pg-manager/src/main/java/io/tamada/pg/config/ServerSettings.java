@@ -295,15 +295,18 @@ public final class ServerSettings {
     /// Returns the connection URL published for clients. It contains the address and the database,
     /// but no credentials.
     public String connUrl() {
-        return "postgres://" + connectAddress.urlForm() + "/" + database;
+        return connUrl(connectAddress);
+    }
+
+    /// Returns the connection URL with another address.
+    public String connUrl(ServerAddress address) {
+        return "postgres://" + address.urlForm() + "/" + database;
     }
 
     /// Returns the connection URL published for clients that use a proxy; null if `proxy_address`
     /// is not set.
     public @Nullable String proxyUrl() {
-        return proxyAddress == null
-                ? null
-                : "postgres://" + proxyAddress.urlForm() + "/" + database;
+        return proxyAddress == null ? null : connUrl(proxyAddress);
     }
 
     private static Credentials credentials(SettingsTree section) {

@@ -1,0 +1,92 @@
+package io.tamada.ha.runtime;
+
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.policy.Outcome;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.reconcile.Reconciler;
+import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the actions that fail in one HA cycle after another.
+///
+/// The policy compares and retries: it repeats an action for as long as it observes a difference. A
+/// cycle without the failure therefore ends it.
+final class FailedActions {
+
+    private static final AlarmCode SLOTS = AlarmCode.warning("replication_slots_differ");
+    private static final AlarmCode ORDER = AlarmCode.critical("order_failed");
+    private static final AlarmCode WRITE = AlarmCode.critical("dcs_write_refused");
+    private static final Duration GRACE = Duration.ofSeconds(15);
+    private static final String MEMBER_KEY = "member";
+
+    private final Reconciler slots;
+    private final Reconciler orders;
+    private final Reconciler writes;
+
+    FailedActions(TimeSource time) {
+        slots =
+                new Reconciler(
+                        time,
+                        SLOTS,
+                        GRACE,
+                        "fix the cause; to make room, drop unused slots or increase max_replication_slots and restart");
+        orders =
+                new Reconciler(
+                        time,
+                        ORDER,
+                        GRACE,
+                        "fix the cause, and the agent will retry automatically");
+        writes =
+                new Reconciler(
+                        time,
+                        WRITE,
+                        GRACE,
+                        "check this member's permissions in the DCS, and the free space there");
+    }
+
+    /// @param memberKeyError why the last write of the member key failed; null if it did not
+    void cycleEnded(Map<Rule, Outcome> outcomes, @Nullable String memberKeyError) {
+        Set<String> failed = new HashSet<>();
+        outcomes.forEach((rule, outcome) -> {
+            String subject = rule.label();
+            if (outcome instanceof Outcome.OfOrder(OrderResult.Failed(String error))) {
+                boolean ofSlots = rule == Rule.SYNC_SLOTS || rule == Rule.PROVE_LOGICAL_SLOTS;
+                Reconciler kind = ofSlots ? slots : orders;
+                kind.observed(
+                        subject,
+                        ofSlots
+                                ? "the replication slots are not as required"
+                                : "the action " + subject + " fails");
+                kind.failed(subject, error);
+                failed.add(subject);
+            } else if (outcome instanceof Outcome.OfWrite(WriteResult.Refused(String reason))) {
+                // A single refusal is a lost race, and is not logged as an error.
+                writes.observed(subject, "the DCS refuses the action " + subject + ": " + reason);
+                failed.add(subject);
+            }
+        });
+        if (memberKeyError != null) {
+            writes.observed(MEMBER_KEY, "this member's status is not published");
+            writes.failed(MEMBER_KEY, memberKeyError);
+            failed.add(MEMBER_KEY);
+        }
+        all().forEach(kind -> kind.retainOnly(failed));
+    }
+
+    List<Problem> problems() {
+        return all().flatMap(kind -> kind.problems().stream()).toList();
+    }
+
+    private Stream<Reconciler> all() {
+        return Stream.of(orders, writes, slots);
+    }
+}

@@ -1,0 +1,54 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.Values;
+import io.tamada.pg.storage.PgVersion;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Derives `synchronized_standby_slots` from `synchronous_standby_names`, so that logical consumers
+/// get no change that a failover could lose, and never wait for a standby that commits do not.
+public final class StandbySlots {
+
+    private static final Pattern METHOD =
+            Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*\\d+\\s*\\((.*)\\)\\s*");
+    private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")+)\"|[^\\s,\"]+");
+
+    private StandbySlots() {}
+
+    /// Returns the parameters with the derived value if the agent manages it, otherwise unchanged.
+    public static Parameters managed(
+            Parameters parameters, ClusterSettings cluster, PgVersion version) {
+        if (!Values.bool(cluster.document().at("manage_synchronized_standby_slots")).orElse(false)
+                || !cluster.replication().isSynchronous()
+                || !cluster.useSlots()
+                || !version.atLeast(170_000)) {
+            return parameters;
+        }
+        Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        values.putAll(parameters.values());
+        values.put(
+                "synchronized_standby_slots",
+                of(values.getOrDefault("synchronous_standby_names", "")));
+        return new Parameters(values, parameters.raised(), parameters.problems());
+    }
+
+    /// The placeholder of strict mode becomes a slot that does not exist, so decoding waits as
+    /// commits do.
+    static String of(String synchronousNames) {
+        return NAME.matcher(METHOD.matcher(synchronousNames).replaceFirst("$1"))
+                .results()
+                .map(name ->
+                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+                .filter(name -> !name.isBlank())
+                .map(name ->
+                        name.equals("*") || name.equals(MemberName.RESERVED)
+                                ? MemberName.RESERVED
+                                : SlotNames.of(MemberName.of(name)))
+                .collect(Collectors.joining(","));
+    }
+}

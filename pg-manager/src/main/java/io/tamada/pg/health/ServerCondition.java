@@ -1,0 +1,169 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.pg.config.RunningParameters;
+import io.tamada.pg.sql.Sql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The ways in which a running server can differ from its configuration without any order failing.
+/// Each query returns one sentence per difference.
+enum ServerCondition {
+
+    /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
+    /// start fails. A parameter that only needs a restart is reported as a pending restart.
+    FILES(
+            AlarmCode.critical("configuration_file_invalid"),
+            "correct the file and run tamadactl reload; PostgreSQL would not start with it") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT concat_ws(': ', f.sourcefile || ' line ' || f.sourceline, f.name, f.error)
+                    FROM pg_file_settings f LEFT JOIN pg_settings s ON lower(s.name) = lower(f.name)
+                    WHERE f.error IS NOT NULL AND s.context IS DISTINCT FROM 'postmaster'
+                      AND f.error NOT LIKE '%cannot be changed without restarting%' ORDER BY f.seqno\
+                    """);
+        }
+    },
+
+    /// `ALTER SYSTEM` takes precedence over `postgresql.conf`, and is copied to new standbys.
+    PARAMETERS(
+            AlarmCode.warning("parameter_overridden"),
+            "run ALTER SYSTEM RESET for it and reload, or put the value into postgresql.parameters") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            String query =
+                    """
+                    SELECT DISTINCT s.name, s.setting, s.unit, s.vartype, s.sourcefile, ours.setting
+                    FROM pg_file_settings ours
+                    JOIN pg_settings s ON lower(s.name) = lower(ours.name) AND s.sourcefile <> ours.sourcefile
+                    JOIN pg_file_settings theirs ON lower(theirs.name) = lower(ours.name) AND theirs.sourcefile = s.sourcefile
+                      AND theirs.sourcefile LIKE '%%/postgresql.auto.conf' AND lower(theirs.setting) <> lower(ours.setting)
+                    WHERE ours.sourcefile = %s AND ours.name <> 'wal_retrieve_retry_interval' ORDER BY 1\
+                    """
+                            .formatted(Sql.literal(conf.toString()));
+            List<String> found = new ArrayList<>();
+            try (Statement statement = server.createStatement();
+                    ResultSet rows = statement.executeQuery(query)) {
+                while (rows.next()) {
+                    var running =
+                            new RunningParameters.Running(
+                                    rows.getString(2), rows.getString(3), rows.getString(4));
+                    // The values are not quoted, because a command may contain a password.
+                    if (!RunningParameters.same(running, rows.getString(6))) {
+                        found.add(
+                                "the configured value of "
+                                        + rows.getString(1)
+                                        + " is overridden by "
+                                        + rows.getString(5));
+                    }
+                }
+            }
+            return found;
+        }
+    },
+
+    /// One invalid line makes a reload keep all the old rules. A line that was parsed can have a
+    /// harmless error, such as `hostssl` without SSL.
+    ACCESS_RULES(
+            AlarmCode.critical("access_rules_not_loaded"),
+            "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            String query =
+                    "SELECT concat_ws(': ', %s || ' line ' || line_number, coalesce(error, 'invalid')) FROM %s WHERE %s IS NULL";
+            boolean includes = version >= 160_000;
+            List<String> found = new ArrayList<>();
+            if (version >= 100_000) {
+                found.addAll(
+                        sentences(
+                                server,
+                                query.formatted(
+                                        includes ? "file_name" : "current_setting('hba_file')",
+                                        "pg_hba_file_rules",
+                                        "type")));
+            }
+            if (version >= 150_000) {
+                found.addAll(
+                        sentences(
+                                server,
+                                query.formatted(
+                                        includes ? "file_name" : "current_setting('ident_file')",
+                                        "pg_ident_file_mappings",
+                                        "map_name")));
+            }
+            return found;
+        }
+    },
+
+    /// A standby that is refused shows nowhere on its source, except as an inactive slot.
+    WAL_SENDERS(
+            AlarmCode.warning("wal_senders_exhausted"),
+            "increase max_wal_senders and restart all members, or disconnect a consumer in pg_stat_replication") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT 'all ' || current_setting('max_wal_senders') || ' connections that max_wal_senders allows are in use,'
+                      || ' so the consumers of these slots cannot connect: ' || string_agg(slot_name, ', ' ORDER BY slot_name)
+                    FROM pg_replication_slots WHERE NOT active AND NOT pg_is_in_recovery()
+                    HAVING count(*) > 0 AND (SELECT count(*) FROM pg_stat_replication) >= current_setting('max_wal_senders')::int\
+                    """);
+        }
+    },
+
+    /// A failover slot gives its consumer no change until every listed slot has confirmed it.
+    DECODING(
+            AlarmCode.critical("logical_decoding_blocked"),
+            "list only connected standbys, or set synchronous_mode and manage_synchronized_standby_slots so that the list follows the synchronous standbys") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return version < 170_000
+                    ? List.of()
+                    : sentences(
+                            server,
+                            """
+                            SELECT 'logical decoding of the failover slots waits for slot ' || listed || ' in synchronized_standby_slots, which '
+                              || CASE WHEN s.slot_name IS NULL THEN 'does not exist' WHEN s.slot_type <> 'physical' THEN 'is not physical'
+                                 WHEN s.wal_status = 'lost' THEN 'is invalidated' ELSE 'has no connected standby' END
+                            FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots')), '[\\s,"]+') listed
+                            LEFT JOIN pg_replication_slots s ON s.slot_name = listed
+                            WHERE listed <> '' AND NOT coalesce(s.active AND s.slot_type = 'physical', false)
+                              AND NOT pg_is_in_recovery() AND EXISTS (SELECT FROM pg_replication_slots WHERE failover)\
+                            """);
+        }
+    };
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of a text and an enum
+    final AlarmCode code;
+
+    final String remedy;
+
+    ServerCondition(AlarmCode code, String remedy) {
+        this.code = code;
+        this.remedy = remedy;
+    }
+
+    /// @param conf the file that the agent writes
+    abstract List<String> differences(Connection server, int version, Path conf)
+            throws SQLException;
+
+    private static List<String> sentences(Connection server, String query) throws SQLException {
+        List<String> found = new ArrayList<>();
+        try (Statement statement = server.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            while (rows.next()) {
+                found.add(rows.getString(1));
+            }
+        }
+        return found;
+    }
+}
