@@ -281,6 +281,11 @@ final class PostgresSettingsList {
                                                 "Removes the data directory and clones the member again if the upstream server no longer has the required WAL.")
                                         .or("false"),
                                 both(
+                                                "postgresql.trial_start",
+                                                FLAG,
+                                                "Tries each change of the parameters and access rules in a temporary server, and keeps out what fails or would lock out the agent or replication.")
+                                        .or("true"),
+                                both(
                                         "postgresql.keep_diverged_wal",
                                         TEXT,
                                         "Directory in which diverged WAL is saved after a failover, with a list of its transactions, before it is discarded."),

@@ -74,9 +74,14 @@ public enum ControlledParameter {
     /// Returns the default of a controlled parameter; null for any other name and for a fixed
     /// parameter.
     public static @Nullable String fallback(String name) {
+        ControlledParameter controlled = named(name);
+        return controlled == null ? null : controlled.fallback;
+    }
+
+    /// Returns null for a parameter that is not controlled, and for a fixed one.
+    public static @Nullable ControlledParameter named(String name) {
         return Arrays.stream(values())
                 .filter(p -> !p.isFixed() && p.parameter.equalsIgnoreCase(name))
-                .map(p -> p.fallback)
                 .findFirst()
                 .orElse(null);
     }

@@ -46,6 +46,7 @@ import io.tamada.pg.server.Tasks;
 import io.tamada.pg.slot.ReplicationSlots;
 import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataLocation;
 import io.tamada.pg.storage.StorageProbe;
@@ -61,6 +62,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,7 +150,7 @@ public final class PostgresManager implements PostgresControl {
         readBack = new ServerReadBack(time);
         checkpoint = new PromotionCheckpoint(time, changes);
         target = new TargetTimeline(time);
-        configuration = new Configuration(time, memory, callbacks, target);
+        configuration = new Configuration(time, memory, callbacks, target, changes, () -> instance);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
@@ -187,7 +189,7 @@ public final class PostgresManager implements PostgresControl {
         ServerLog.bound(now.serverLog());
         lineage.save(now);
         try {
-            configuration.recheckRestart(now);
+            configuration.recheck(now);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -223,7 +225,36 @@ public final class PostgresManager implements PostgresControl {
     /// Forces a server reload at the next [PostgresOrder.Configure], even if no setting has
     /// changed. Use this after renewing certificates.
     public void readFilesAgain() {
-        memory.files.requestReload();
+        configuration.readFilesAgain();
+    }
+
+    /// Waits until the last [PostgresOrder.Configure] has been tried and installed. The order
+    /// itself does not wait for the trial of new parameters or access rules.
+    ///
+    /// @return false if the deadline has passed first
+    public boolean awaitConfigured(Deadline by) throws InterruptedException {
+        return configuration.awaitInstalled(by);
+    }
+
+    /// Tries other settings as a [PostgresOrder.Configure] would, but changes nothing.
+    ///
+    /// @param settings the effective settings for `cluster`
+    public ConfigurationCheck check(PostgresSettings settings, ClusterSettings cluster)
+            throws InterruptedException {
+        return configuration.check(instance.with(settings.server()), cluster);
+    }
+
+    /// Tells the manager where the members are, so that it can keep out access rules that would
+    /// lock out their replication.
+    ///
+    /// @param connUrls returns the connection URLs that the members publish
+    public void useMembers(Supplier<List<String>> connUrls) {
+        configuration.useMembers(() ->
+                connUrls.get().stream()
+                        .map(ServerAddress::ofUrl)
+                        .filter(Objects::nonNull)
+                        .flatMap(address -> address.hosts().stream())
+                        .toList());
     }
 
     /// Checks whether PostgreSQL can run on this host. Detects missing binaries, data of another
@@ -487,6 +518,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void close() {
+        configuration.close();
         storage.close();
         changes.close();
         checkpoint.close();

@@ -89,6 +89,7 @@ class BlockedServerTest extends ServerFixture {
     @Test
     void aRuleThatLocksTheAgentOutIsTakenBackWithoutALogin() {
         TestServer one = checked(Map.of());
+        one.section.put("trial_start", false);
         Object good = one.section.put("pg_hba", List.of("host all all all reject"));
         one.manager.settings(one.settings());
         one.configure(CHECKED_OFTEN);

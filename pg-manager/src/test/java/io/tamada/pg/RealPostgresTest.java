@@ -16,6 +16,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.config.ConfigFiles;
+import io.tamada.pg.config.ParameterTrial;
 import io.tamada.pg.config.Parameters;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -474,7 +476,7 @@ class RealPostgresTest extends ServerFixture {
         assertThat(one.manager.problems())
                 .singleElement()
                 .asString()
-                .contains("library gone not found on this host");
+                .contains("shared_preload_libraries", "could not access file \"gone\"");
     }
 
     @Test
@@ -502,9 +504,11 @@ class RealPostgresTest extends ServerFixture {
                         new Parameters.Circumstances(
                                 site.version(), MemberRole.PRIMARY, "\"two\"", false, null));
 
-        Parameters taken = site.trial.of(wanted);
+        List<String> problems = new ArrayList<>();
+        Map<String, String> taken =
+                new ParameterTrial(site.binaries).valid(wanted.values(), Map.of(), problems);
 
-        assertThat(taken.values())
+        assertThat(taken)
                 .containsEntry("work_mem", "64")
                 .containsEntry("max_prepared_transactions", "262143")
                 .containsEntry("my.own", "it's fine")
@@ -520,7 +524,7 @@ class RealPostgresTest extends ServerFixture {
                         "log_min_messages",
                         "lc_messages",
                         "no_such");
-        assertThat(taken.problems())
+        assertThat(problems)
                 .hasSize(9)
                 .anyMatch(
                         p -> p.contains("parameters.work_mem: '1kB' is outside the valid range 64"))
@@ -533,6 +537,5 @@ class RealPostgresTest extends ServerFixture {
                 .anyMatch(p ->
                         p.contains(
                                 "parameters.no_such: unrecognized configuration parameter: ignored"));
-        assertThat(site.trial.of(wanted)).isEqualTo(taken);
     }
 }

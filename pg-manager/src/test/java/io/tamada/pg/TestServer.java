@@ -183,7 +183,11 @@ public final class TestServer implements AutoCloseable {
 
     public OrderResult apply(PostgresOrder order) {
         try {
-            return manager.apply(order, soon());
+            OrderResult result = manager.apply(order, soon());
+            if (order instanceof PostgresOrder.Configure) {
+                assertThat(manager.awaitConfigured(Deadline.after(TIME, PATIENCE))).isTrue();
+            }
+            return result;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -114,18 +114,16 @@ class WrongSurroundingsTest {
         Map<String, Object> wrong = new HashMap<>(right);
         wrong.put("shared_preload_libraries", "auto_explain, no_such_library");
         change("parameters", wrong);
-        keepsRunning("library no_such_library not found", "install it");
+        keepsRunning("shared_preload_libraries", "could not access file \"no_such_library\"");
         change("parameters", right);
         one.succeed(RESTART);
 
         change("parameters", wrong);
         one.succeed(STOP);
 
-        assertThat(refused()).contains("no_such_library", "No such file");
-        assertThat(((LocalPostgres.Stopped) one.look()).lastFailure()).contains("no_such_library");
-
-        use("parameters", right);
         startsAgain();
+        assertThat(one.sql("SHOW shared_preload_libraries")).isEmpty();
+        assertThat(one.manager.problems()).singleElement().asString().contains("no_such_library");
     }
 
     @Test

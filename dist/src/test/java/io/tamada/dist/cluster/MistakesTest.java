@@ -109,8 +109,9 @@ class MistakesTest {
                 Map.of(
                         primary,
                         List.of(
-                                "library no_such_library not found",
-                                "install it or remove it from the list"),
+                                "shared_preload_libraries",
+                                "could not access file",
+                                "no_such_library"),
                         second,
                         List.of("callbacks.on_reload", "is still running after 1"),
                         third,

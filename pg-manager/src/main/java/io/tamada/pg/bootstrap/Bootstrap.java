@@ -245,6 +245,7 @@ public final class Bootstrap {
         memory.callbacks.reported(MemberRole.PRIMARY);
         memory.role.assume(MemberRole.PRIMARY);
         saveBackups(instance);
+        configuration.started(instance);
         configuration.becomeOrdinary(instance);
         callbacks.call(instance.settings, Callbacks.Event.ON_START, MemberRole.PRIMARY);
         return TaskResult.success();

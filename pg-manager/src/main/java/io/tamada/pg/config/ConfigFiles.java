@@ -4,6 +4,7 @@ import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the configuration files atomically, and only when their content changes.
@@ -29,6 +31,7 @@ public final class ConfigFiles {
     /// `include` line, so that an administrator can override it.
     private static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
 
+    private static final Pattern ASSIGNMENT = Pattern.compile("([\\w.]+) = '(.*)'");
     private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
 
     private final ServerSettings settings;
@@ -91,7 +94,7 @@ public final class ConfigFiles {
         return AtomicFile.write(conf(), text.toString(), permissions(conf()));
     }
 
-    private static void line(StringBuilder text, String name, String value) {
+    static void line(StringBuilder text, String name, String value) {
         text.append(name).append(" = ").append(quoted(value)).append('\n');
     }
 
@@ -160,6 +163,55 @@ public final class ConfigFiles {
                 .map(line -> unquoted(line.substring(start.length(), line.length() - 1)))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Returns the file that `postgresql.conf` includes, or will once it is written; null for none.
+    @Nullable Path included() {
+        if (settings.customConf != null) {
+            return settings.configDir.resolve(settings.customConf);
+        }
+        return Stream.of(baseConf(), conf(), data.file("postgresql.conf"))
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the configuration that an agent has written. An original `postgresql.conf` is not
+    /// part of it, because it is kept as the base file.
+    ServerConfig readConfig() {
+        Map<String, String> values = new TreeMap<>();
+        lines(conf()).stream()
+                .dropWhile(line -> !areManaged() || !line.startsWith("include '"))
+                .map(ASSIGNMENT::matcher)
+                .filter(Matcher::matches)
+                .forEach(m -> values.put(m.group(1), unquoted(m.group(2))));
+        values.keySet().removeAll(RecoverySettings.NAMES);
+        values.remove("hba_file", hba().toString());
+        values.remove("ident_file", ident().toString());
+        return new ServerConfig(values, ownLines(hba()), ownLines(ident()));
+    }
+
+    /// Returns the entries that the server would have with this configuration.
+    List<String> effectiveHba(ServerConfig config) {
+        Path file = Path.of(config.parameters().getOrDefault("hba_file", hba().toString()));
+        return config.hba() == null || !file.equals(hba())
+                ? lines(file)
+                : String.join("\n", config.hba()).lines().toList();
+    }
+
+    private static @Nullable List<String> ownLines(Path file) {
+        List<String> lines = lines(file);
+        return lines.isEmpty() || !lines.getFirst().equals(HEADER)
+                ? null
+                : lines.subList(1, lines.size());
+    }
+
+    private static List<String> lines(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+        } catch (IOException e) {
+            return List.of();
+        }
     }
 
     /// Keeps the original configuration file as the base file, which the generated file includes.

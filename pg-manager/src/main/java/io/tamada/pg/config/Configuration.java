@@ -7,9 +7,13 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.Callbacks;
+import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
@@ -28,17 +32,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the server configuration and applies it to the running server.
-public final class Configuration {
+public final class Configuration implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
+
+    /// Longer than a trial takes, even if each of its steps times out.
+    private static final Duration TRIAL_WAIT = Duration.ofMinutes(2);
+
+    private static final String FILES = "configuration files";
     private static final Duration POLL = Duration.ofMillis(5);
 
     private final io.tamada.ha.time.TimeSource time;
@@ -46,18 +57,47 @@ public final class Configuration {
     private final Callbacks callbacks;
     private final TargetTimeline target;
     private final ReentrantLock files = new ReentrantLock();
-    private volatile List<String> problems = List.of();
+    private final Supplier<PostgresInstance> current;
+    private final Changes changes;
+    private final ConfigGate gate;
+    private volatile List<String> recoveryProblems = List.of();
+    private volatile List<Problem> logged = List.of();
+
+    /// What was last written; null before that.
+    private volatile @Nullable Plan written;
 
     /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
 
-    private volatile String lastFailure = "";
+    private final Reconciler rewrites;
 
+    /// The content of the files.
+    ///
+    /// @param parameters those of the choice, with what the policy has ordered
+    private record Plan(ConfigGate.Choice choice, Parameters parameters) {
+
+        Plan withoutHotStandby() {
+            return new Plan(choice, parameters.withoutHotStandby());
+        }
+    }
+
+    /// @param current returns the server with the newest settings
     public Configuration(
             io.tamada.ha.time.TimeSource time,
             ServerRuntimeState memory,
             Callbacks callbacks,
-            TargetTimeline target) {
+            TargetTimeline target,
+            Changes changes,
+            Supplier<PostgresInstance> current) {
+        this.changes = changes;
+        this.current = current;
+        gate = new ConfigGate(time, this::trialEnded);
+        rewrites =
+                new Reconciler(
+                        time,
+                        ServerAlarms.CONFIGURATION_NOT_INSTALLED,
+                        Duration.ofSeconds(10),
+                        "check that the agent can write the configuration files and log in to the server");
         this.target = target;
         this.time = time;
         this.memory = memory;
@@ -79,9 +119,9 @@ public final class Configuration {
             ControlFile.Read control =
                     recovery == null ? null : instance.control.readAll(CONTROL_WAIT);
             // In recovery, limits must be at least those of the server that wrote the WAL.
-            Parameters parameters = parameters(instance, role, recovery != null, control);
+            Plan plan = plan(instance, role, recovery != null, control);
             if (recovery != null && !standby && recovery.endsByItself()) {
-                parameters = parameters.withoutHotStandby();
+                plan = plan.withoutHotStandby();
             }
             RecoverySettings targeted =
                     standby && recovery != null && control != null
@@ -92,9 +132,8 @@ public final class Configuration {
                 // writeAll removes it only for a server in recovery.
                 removeSyncOverride(instance);
             }
-            writeAll(instance, role, parameters, targeted);
-            recordStart(parameters);
-            return parameters;
+            writeAll(instance, plan, targeted);
+            return recordStart(plan);
         } finally {
             files.unlock();
         }
@@ -105,33 +144,99 @@ public final class Configuration {
             throws IOException, InterruptedException {
         files.lock();
         try {
-            Parameters parameters = parameters(instance, MemberRole.REPLICA, true);
+            Plan plan = plan(instance, MemberRole.REPLICA, true);
             if (memory.creation.isBootstrapping()) {
                 // The WAL may require higher limits than the server had at the time of the backup.
-                parameters = parameters.withoutHotStandby();
+                plan = plan.withoutHotStandby();
             }
-            writeAll(instance, MemberRole.REPLICA, parameters, presentRecovery(instance));
-            recordStart(parameters);
-            return parameters;
+            writeAll(instance, plan, presentRecovery(instance));
+            return recordStart(plan);
         } finally {
             files.unlock();
         }
     }
 
     /// Resets the state that was recorded for the previous server process.
-    private void recordStart(Parameters parameters) {
+    private Parameters recordStart(Plan plan) {
+        gate.lastGood.launches();
+        Parameters parameters = plan.parameters();
+        if (!plan.choice().withheld().isEmpty()) {
+            // Only the running server can tell which of them are pending.
+            memory.files.requestRewrite();
+        }
         memory.files.serverStarts(parameters.raised());
         memory.checkpointer.startsWith(
                 parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
         obstacle = null;
+        boolean _ = rewrites.observed(FILES, null);
+        return parameters;
     }
 
-    private void writeAll(
-            PostgresInstance instance,
-            MemberRole role,
-            Parameters parameters,
-            @Nullable RecoverySettings recovery)
+    /// Waits for the trial of the newest settings, before a start. The restart after a crash does
+    /// not wait: it uses the last settings that were tried.
+    public void awaitTrial() throws InterruptedException {
+        if (!gate.trials.submit(current.get(), memory.ordered.cluster())
+                && !(memory.run.hasCrashed()
+                        && gate.trials.verdict(memory.role.current()) != null)) {
+            gate.trials.awaitVerdict(Deadline.after(time, TRIAL_WAIT));
+        }
+    }
+
+    /// Waits until the trials in progress have ended and their result is installed.
+    public boolean awaitInstalled(Deadline by) throws InterruptedException {
+        return gate.trials.awaitIdle(by);
+    }
+
+    /// One attempt to start the server.
+    public interface Start {
+        TaskResult attempt() throws InterruptedException;
+    }
+
+    /// Starts the server. If it fails on settings that have never started, tries again with their
+    /// previous values.
+    public TaskResult startOrFallBack(PostgresInstance instance, Start start)
+            throws InterruptedException {
+        awaitTrial();
+        TaskResult first = start.attempt();
+        if (!(first instanceof TaskResult.Failed(String problem, _))
+                || memory.creation.isBootstrapping()) {
+            return first;
+        }
+        StartRecord.Fallback before = gate.lastGood.fallback();
+        TaskResult result = first;
+        try {
+            while (result instanceof TaskResult.Failed
+                    && gate.lastGood.fallBack(instance, problem)) {
+                result = start.attempt();
+            }
+        } finally {
+            if (result instanceof TaskResult.Failed) {
+                // The configuration is not the cause.
+                gate.lastGood.use(before);
+            }
+        }
+        return result instanceof TaskResult.Failed ? first : result;
+    }
+
+    /// Called when a start has completed.
+    public void started(PostgresInstance instance) {
+        gate.lastGood.started(instance);
+    }
+
+    /// Makes the next start try the settings that the last one fell back from.
+    public void retryFallback() {
+        gate.lastGood.use(null);
+    }
+
+    /// Returns why the server runs with previous settings; null if it does not.
+    public @Nullable String fallbackReason() {
+        StartRecord.Fallback fallback = gate.lastGood.fallback();
+        return fallback == null ? null : fallback.reason();
+    }
+
+    private void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)
             throws IOException, InterruptedException {
+        Parameters parameters = plan.parameters();
         if (recovery != null && !recovery.passfile().isEmpty()) {
             Pgpass.write(instance.settings.pgpass, recovery.passfile());
         }
@@ -140,9 +245,9 @@ public final class Configuration {
         }
         markForReload(instance.files.writeConf(parameters, recovery, instance.version()));
         memory.files.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
-        markForReload(instance.files.writeHba(instance.settings.hba.replacing(role), parameters));
-        markForReload(
-                instance.files.writeIdent(instance.settings.ident.replacing(role), parameters));
+        markForReload(instance.files.writeHba(plan.choice().config().hba(), parameters));
+        markForReload(instance.files.writeIdent(plan.choice().config().ident(), parameters));
+        written = plan;
     }
 
     /// An override that is in effect on a primary is removed only on the policy's order. The policy
@@ -160,90 +265,170 @@ public final class Configuration {
         }
     }
 
-    private Parameters parameters(PostgresInstance instance, MemberRole role, boolean standby)
+    private Plan plan(PostgresInstance instance, MemberRole role, boolean standby)
             throws InterruptedException {
-        return parameters(
+        return plan(
                 instance, role, standby, standby ? instance.control.readAll(CONTROL_WAIT) : null);
     }
 
-    private Parameters parameters(
+    private Plan plan(
             PostgresInstance instance,
             MemberRole role,
             boolean standby,
             ControlFile.@Nullable Read control)
             throws InterruptedException {
-        String names = SyncSetting.wanted(instance, memory, standby);
+        ClusterSettings cluster = memory.ordered.cluster();
+        ConfigGate.Choice choice = gate.choose(instance, cluster, role);
         Parameters parameters =
-                instance.trial.of(
-                        Parameters.of(
-                                instance.settings,
+                new Parameters(choice.config().parameters(), PendingRestart.NONE, List.of())
+                        .under(
                                 new Parameters.Circumstances(
                                         instance.version(),
                                         role,
-                                        names,
+                                        SyncSetting.wanted(instance, memory, standby),
                                         memory.ordered.now().feedbackNeeded(),
-                                        control == null ? null : control.values())));
-        List<String> found = new ArrayList<>(parameters.problems());
-        if (standby) {
-            found.addAll(RecoverySettings.problems(instance.settings, memory.ordered.cluster()));
-        }
-        if (!found.equals(problems)) {
-            problems = List.copyOf(found);
-            found.forEach(p -> LOG.log(System.Logger.Level.WARNING, p));
-        }
-        return parameters;
+                                        control == null ? null : control.values()));
+        recoveryProblems =
+                standby ? RecoverySettings.problems(instance.settings, cluster) : List.of();
+        logNewProblems();
+        return new Plan(choice, parameters);
+    }
+
+    private void logNewProblems() {
+        List<Problem> before = logged;
+        logged = settingProblems();
+        logged.stream()
+                .filter(problem -> !before.contains(problem))
+                .forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem.text()));
+    }
+
+    private List<Problem> settingProblems() {
+        return Stream.concat(
+                        gate.problems(memory.role.current()).stream(),
+                        recoveryProblems.stream().map(ConfigGate::corrected))
+                .toList();
     }
 
     /// Returns the configuration problems, each with its remedy.
     public List<Problem> problems() {
-        return Stream.concat(
-                        Stream.ofNullable(obstacle)
-                                .map(text ->
-                                        ServerAlarms.RESTART_WOULD_FAIL.problem(
-                                                text, "correct this before the next restart")),
-                        problems.stream()
-                                .map(text ->
-                                        ServerAlarms.SETTING_REJECTED.problem(
-                                                text,
-                                                "correct it with tamadactl edit-config or in the local file")))
-                .toList();
-    }
-
-    /// Returns why the running server would fail to restart; null if no problem is known.
-    public @Nullable String restartObstacle(PostgresInstance instance) throws InterruptedException {
-        if (checkRestart(instance) != null) {
-            // The files may still contain settings that have since been corrected.
-            catchUp(instance);
+        List<Problem> all = new ArrayList<>();
+        String text = obstacle;
+        if (text != null) {
+            all.add(
+                    ServerAlarms.RESTART_WOULD_FAIL.problem(
+                            text, "correct this before the next restart"));
         }
-        return obstacle;
+        all.addAll(settingProblems());
+        all.addAll(rewrites.problems());
+        return all;
     }
 
-    /// Checks whether a known restart problem has been fixed.
-    public void recheckRestart(PostgresInstance instance) throws InterruptedException {
+    /// Tries settings without installing them.
+    ///
+    /// @param candidate the server with these settings
+    public ConfigurationCheck check(PostgresInstance candidate, ClusterSettings cluster)
+            throws InterruptedException {
+        return gate.check(candidate, cluster, role(candidate.data.hasRecoverySignal()));
+    }
+
+    /// @param hosts returns the hosts of the members, whose replication must not be locked out
+    public void useMembers(Supplier<List<String>> hosts) {
+        gate.trials.useMembers(hosts);
+    }
+
+    /// Has the server reload its files, and tries them again.
+    public void readFilesAgain() {
+        memory.files.requestReload();
+        gate.trials.repeat();
+    }
+
+    /// Returns why an operator's restart of the running server must be refused; null if it need not
+    /// be. The files are tried first, as they are now.
+    public @Nullable String restartRefusal(PostgresInstance instance) throws InterruptedException {
+        if (gate.trials.submit(current.get(), memory.ordered.cluster())) {
+            gate.trials.repeat();
+        }
+        boolean _ = awaitInstalled(Deadline.after(time, TRIAL_WAIT));
+        MemberRole role = memory.role.current();
+        String found = restartObstacle(instance);
+        if (found == null) {
+            found = gate.failure(role);
+        }
+        return found != null ? found : gate.futility(role, memory.files.pendingRestart());
+    }
+
+    /// Returns why the running server certainly cannot restart; null if no such reason is known.
+    public @Nullable String restartObstacle(PostgresInstance instance) throws InterruptedException {
+        if (checkRestart(instance) == null) {
+            return null;
+        }
+        // The files may still contain settings that have since been corrected.
+        catchUp(instance);
+        return checkRestart(instance);
+    }
+
+    /// Checks whether what was wrong or pending still is. Called periodically.
+    public void recheck(PostgresInstance instance) throws InterruptedException {
         if (obstacle != null) {
             checkRestart(instance);
         }
+        if (!canTakeConfiguration(instance)) {
+            return;
+        }
+        gate.trials.repeatIfDue();
+        if (memory.files.pendingRestart().isPending()) {
+            recheckPending(instance);
+        }
     }
 
-    /// Checks whether the running server would restart, and logs the reason if not.
+    /// `ALTER SYSTEM RESET` ends a pending restart without the agent.
+    private void recheckPending(PostgresInstance instance) {
+        Plan plan = written;
+        try {
+            if (plan != null) {
+                Set<String> pending = differing(instance, plan).reasons().keySet();
+                if (!memory.files.pendingRestart().reasons().keySet().stream()
+                        .allMatch(name ->
+                                pending.contains(name) || RecoverySettings.NAMES.contains(name))) {
+                    memory.files.requestRewrite();
+                }
+            }
+        } catch (SQLException e) {
+            // The next check tries again.
+        }
+    }
+
+    /// Returns the parameters whose running value differs from the wanted one.
+    private static PendingRestart differing(PostgresInstance instance, Plan plan)
+            throws SQLException {
+        ConfigGate.Choice choice = plan.choice();
+        return instance.sql.call(connection ->
+                RunningParameters.pending(
+                        connection, choice.wanted().parameters(), choice.withheld()));
+    }
+
+    /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
+    /// failure of a trial start.
     private @Nullable String checkRestart(PostgresInstance instance) throws InterruptedException {
-        String found = instance.obstacle();
-        if (found == null) {
-            found = instance.unwritable();
+        String certain = instance.obstacle();
+        if (certain == null) {
+            certain = instance.unwritable();
         }
-        if (found == null) {
-            found = PreloadedLibraries.missing(instance);
+        if (certain == null) {
+            certain = PreloadedLibraries.missing(instance);
         }
+        String found = certain != null ? certain : gate.failure(memory.role.current());
         if (found != null && !found.equals(obstacle)) {
             LOG.log(System.Logger.Level.WARNING, found);
         }
         obstacle = found;
-        return found;
+        return certain;
     }
 
     public OrderResult configure(PostgresInstance instance, ClusterSettings cluster, Deadline by)
             throws InterruptedException {
         memory.ordered.configure(cluster);
+        boolean tried = gate.trials.submit(instance, cluster);
         if (!canTakeConfiguration(instance)) {
             // A start writes all files itself, but a start in progress has already done so.
             memory.files.requestRewrite();
@@ -255,6 +440,10 @@ public final class Configuration {
         } catch (IOException e) {
             return new OrderResult.Failed(
                     "could not delete the intent file of a completed operation: " + e);
+        }
+        if (!tried) {
+            // The end of the trial installs it.
+            return OrderResult.DONE;
         }
         OrderResult result = rewriteRunning(instance, by, true);
         if (result instanceof OrderResult.Failed) {
@@ -274,19 +463,36 @@ public final class Configuration {
 
     /// Applies pending configuration to a server that has just become ready or changed its role.
     public void catchUp(PostgresInstance instance) throws InterruptedException {
+        catchUp(instance, false);
+    }
+
+    /// Runs on the thread of the trials.
+    private void trialEnded(boolean installs) throws InterruptedException {
+        PostgresInstance instance = current.get();
+        if (installs) {
+            memory.files.requestRewrite();
+            catchUp(instance, true);
+        } else if (gate.failure(memory.role.current()) != null && canTakeConfiguration(instance)) {
+            checkRestart(instance);
+        }
+        logNewProblems();
+        changes.notifyListeners();
+    }
+
+    private void catchUp(PostgresInstance instance, boolean notifyCallback)
+            throws InterruptedException {
         if (!canTakeConfiguration(instance)) {
             return;
         }
         memory.files.rewriteBegins();
-        OrderResult result = rewriteRunning(instance, Deadline.after(time, RELOAD_WAIT), false);
-        String problem = result instanceof OrderResult.Failed(String why) ? why : "";
-        if (!problem.isEmpty()) {
+        OrderResult result =
+                rewriteRunning(instance, Deadline.after(time, RELOAD_WAIT), notifyCallback);
+        if (result instanceof OrderResult.Failed(String why)) {
             memory.files.requestRewrite();
-            if (!problem.equals(lastFailure)) {
-                LOG.log(System.Logger.Level.WARNING, problem);
-            }
+            boolean _ =
+                    rewrites.observed(FILES, "the server does not have its current configuration");
+            rewrites.failed(FILES, why);
         }
-        lastFailure = problem;
     }
 
     /// A standby with logical slots needs `hot_standby_feedback`.
@@ -306,24 +512,22 @@ public final class Configuration {
         try {
             boolean standby = instance.data.hasRecoverySignal();
             MemberRole role = role(standby);
-            Parameters parameters = parameters(instance, role, standby);
+            Plan plan = plan(instance, role, standby);
             RecoverySettings recovery = standby ? presentRecovery(instance) : null;
-            writeAll(instance, role, parameters, recovery);
-            removeHarmlessOverride(instance, parameters);
+            writeAll(instance, plan, recovery);
+            removeHarmlessOverride(instance, plan.parameters());
             if (memory.files.areUnread()) {
                 reload(instance, by);
                 if (notifyCallback) {
                     callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
-            memory.files.compared(
-                    merged(
-                            parameters.raised(),
-                            merged(
-                                    pendingRecovery(instance, recovery),
-                                    instance.sql.call(connection ->
-                                            RunningParameters.pending(connection, parameters)))));
+            PendingRestart pending =
+                    merged(pendingRecovery(instance, recovery), differing(instance, plan));
+            memory.files.compared(pending);
+            gate.lastGood.adopt(instance, pending);
             checkRestart(instance);
+            boolean _ = rewrites.observed(FILES, null);
             return OrderResult.DONE;
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);
@@ -363,22 +567,22 @@ public final class Configuration {
         if (recovery == null || memory.role.upstream() == null || version.atLeast(140_000)) {
             return PendingRestart.NONE;
         }
-        Map<String, PendingRestart.Change> changes = new TreeMap<>();
+        Map<String, PendingRestart.Change> reasons = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
         String present = inForce(instance, "restore_command");
         if (!wanted.equals(present)) {
-            changes.put("restore_command", new PendingRestart.Change(present, wanted));
+            reasons.put("restore_command", new PendingRestart.Change(present, wanted));
         }
         if (!version.atLeast(130_000) && !follows(instance, recovery)) {
             // The value may contain a password.
-            changes.put("primary_conninfo", new PendingRestart.Change("?", "?"));
+            reasons.put("primary_conninfo", new PendingRestart.Change("?", "?"));
         }
-        return new PendingRestart(changes);
+        return new PendingRestart(reasons);
     }
 
-    private static PendingRestart merged(PendingRestart raised, PendingRestart differing) {
-        Map<String, PendingRestart.Change> all = new TreeMap<>(differing.reasons());
-        all.putAll(raised.reasons());
+    private static PendingRestart merged(PendingRestart one, PendingRestart other) {
+        Map<String, PendingRestart.Change> all = new TreeMap<>(other.reasons());
+        all.putAll(one.reasons());
         return new PendingRestart(all);
     }
 
@@ -432,12 +636,12 @@ public final class Configuration {
                 return new OrderResult.NeedsRestart(
                         "changing the replication source requires a restart before PostgreSQL 13");
             }
-            Parameters parameters = parameters(instance, role, true);
+            Plan plan = plan(instance, role, true);
             if (version.atLeast(120_000)) {
                 markForReload(instance.autoConf.setsAny(RecoverySettings.NAMES));
                 instance.files.writeRecoveryMarks(recovery, true, version);
             }
-            writeAll(instance, role, parameters, recovery);
+            writeAll(instance, plan, recovery);
             memory.role.follows(new ServerRole.Source(upstream, leading));
             if (memory.files.areUnread() || !runs) {
                 reload(instance, by);
@@ -490,7 +694,7 @@ public final class Configuration {
         MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
         try {
             instance.files.writeRecoveryMarks(recovery, true, instance.version());
-            writeAll(instance, role, parameters(instance, role, true), recovery);
+            writeAll(instance, plan(instance, role, true), recovery);
         } catch (IOException e) {
             return new OrderResult.Failed("could not write the configuration: " + e);
         }
@@ -537,20 +741,22 @@ public final class Configuration {
             throws IOException, SQLException, InterruptedException {
         boolean standby = instance.data.hasRecoverySignal();
         MemberRole role = role(standby);
-        Parameters parameters = parameters(instance, role, standby);
-        writeAll(instance, role, parameters, standby ? presentRecovery(instance) : null);
+        Plan plan = plan(instance, role, standby);
+        writeAll(instance, plan, standby ? presentRecovery(instance) : null);
         removeSyncOverride(instance);
         String names =
-                parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
-        boolean changes = !names.equals(synchronousNames(instance));
+                plan.parameters()
+                        .values()
+                        .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
+        boolean differs = !names.equals(synchronousNames(instance));
         // The standby is about to be promoted, and even its first commit must be synchronous.
         boolean promotes =
                 standby
                         && memory.ordered.cluster().replication().isSynchronous()
                         && !ordered.isEmpty();
         Deadline applied =
-                by.within(promotes || (changes && !standby) ? RELOAD_WAIT : Duration.ZERO);
-        if (changes) {
+                by.within(promotes || (differs && !standby) ? RELOAD_WAIT : Duration.ZERO);
+        if (differs) {
             reload(instance, by);
             callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
             if (!standby && !names.isEmpty()) {
@@ -660,5 +866,10 @@ public final class Configuration {
         if (!instance.postmaster.signal(Signal.HUP)) {
             memory.files.requestReload();
         }
+    }
+
+    @Override
+    public void close() {
+        gate.trials.close();
     }
 }

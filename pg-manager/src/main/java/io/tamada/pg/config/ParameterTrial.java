@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Validates parameters with the installed server binary, in a temporary directory, before they are
 /// written to the real configuration. Only that binary knows the names, values, units and ranges of
@@ -30,58 +29,32 @@ public final class ParameterTrial {
     /// spare.
     private static final int ROUNDS_MAX = 5;
 
-    /// Set by the policy at times when it cannot wait for an external process.
-    private static final Set<String> NOT_TRIED =
-            Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES, "hot_standby_feedback");
-
     /// These affect the format of the server's error messages, so they are written last.
     private static final Set<String> WORDING =
             Set.of("log_min_messages", "log_error_verbosity", "log_line_prefix", "log_destination");
 
     private final Binaries binaries;
-    private final CommandRunner runner;
-    private @Nullable Verdict last;
-
-    private record Verdict(
-            Map<String, String> asked, Map<String, String> accepted, List<String> problems) {}
+    private final CommandRunner runner = new CommandRunner();
 
     /// A configuration file to validate.
     ///
     /// @param names the parameter on each line
     private record Draft(String text, List<String> names) {}
 
-    public ParameterTrial(Binaries binaries, CommandRunner runner) {
+    public ParameterTrial(Binaries binaries) {
         this.binaries = binaries;
-        this.runner = runner;
     }
 
-    /// Returns the parameters without those that the server would reject. Numbers are clamped to
-    /// their range; other invalid values are dropped. Returns all parameters if the binary cannot
-    /// be run.
-    public synchronized Parameters of(Parameters wanted) throws InterruptedException {
-        Map<String, String> asked = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        asked.putAll(wanted.values());
-        asked.keySet().removeAll(NOT_TRIED);
-        Verdict verdict = last;
-        if (verdict == null || !verdict.asked().equals(asked)) {
-            verdict = ask(asked);
-        }
-        Map<String, String> values = new TreeMap<>(verdict.accepted());
-        NOT_TRIED.forEach(name -> {
-            String value = wanted.values().get(name);
-            if (value != null) {
-                values.put(name, value);
-            }
-        });
-        List<String> problems = new ArrayList<>(wanted.problems());
-        problems.addAll(verdict.problems());
-        return new Parameters(values, wanted.raised(), problems);
-    }
-
-    private Verdict ask(Map<String, String> asked) throws InterruptedException {
+    /// Returns the parameters without the values that the server would reject. Such a parameter
+    /// keeps its last good value. Without one, a number is clamped to its range and any other value
+    /// is dropped. Returns all parameters if the binary cannot be run.
+    ///
+    /// @param problems receives a message for each value that was replaced or dropped
+    public Map<String, String> valid(
+            Map<String, String> asked, Map<String, String> lastGood, List<String> problems)
+            throws InterruptedException {
         Map<String, String> accepted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         accepted.putAll(asked);
-        List<String> problems = new ArrayList<>();
         try {
             for (int round = 0; round < ROUNDS_MAX; round++) {
                 Draft draft = draft(accepted);
@@ -89,7 +62,7 @@ public final class ParameterTrial {
                         ParameterError.parse(read(draft.text()), draft.names());
                 boolean changed = false;
                 for (ParameterError error : errors) {
-                    changed |= correct(error, accepted, problems);
+                    changed |= correct(error, accepted, lastGood, problems);
                 }
                 if (!changed) {
                     break;
@@ -100,18 +73,21 @@ public final class ParameterTrial {
                     System.Logger.Level.WARNING,
                     "Could not validate the parameters: {0}",
                     e.getMessage());
-            return new Verdict(asked, accepted, problems);
         }
-        Verdict verdict = new Verdict(asked, accepted, problems);
-        last = verdict;
-        return verdict;
+        return accepted;
     }
 
     private static boolean correct(
-            ParameterError error, Map<String, String> accepted, List<String> problems) {
+            ParameterError error,
+            Map<String, String> accepted,
+            Map<String, String> lastGood,
+            List<String> problems) {
         String name = error.parameter();
         String value = accepted.get(name);
-        String instead = error.bound();
+        String instead = lastGood.get(name);
+        if (instead == null || instead.equals(value) || error.reason() == null) {
+            instead = error.bound();
+        }
         if (instead == null) {
             instead = ControlledParameter.fallback(name);
         }

@@ -43,13 +43,18 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
             @Nullable Map<String, String> control) {}
 
     public static Parameters of(ServerSettings settings, Circumstances now) {
+        return configured(settings, now.version(), now.role()).under(now);
+    }
+
+    /// Returns the values that follow from the settings alone.
+    static Parameters configured(ServerSettings settings, PgVersion version, MemberRole role) {
         List<String> problems = new ArrayList<>();
         Map<String, String> p = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Map<String, String> base = settings.parameters.base();
         if (base != null) {
             p.putAll(base);
         }
-        Map<String, String> variant = settings.parameters.variant(now.role());
+        Map<String, String> variant = settings.parameters.variant(role);
         if (variant != null) {
             variant.forEach((name, value) -> {
                 if (ControlledParameter.names().contains(name)) {
@@ -65,12 +70,19 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         p.keySet()
                 .removeIf(name ->
                         RecoverySettings.NAMES.contains(name.toLowerCase(java.util.Locale.ROOT)));
-        convertWalKeep(p, now.version());
-        control(p, settings, now.version(), problems);
+        convertWalKeep(p, version);
+        control(p, settings, version, problems);
         // The server would resolve relative paths against its initial working directory.
         for (String file : List.of("hba_file", "ident_file")) {
             p.computeIfPresent(file, (_, path) -> settings.configDir.resolve(path).toString());
         }
+        return new Parameters(p, PendingRestart.NONE, problems);
+    }
+
+    /// Adds what the policy has ordered and what the control file requires.
+    Parameters under(Circumstances now) {
+        Map<String, String> p = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        p.putAll(values);
         if (now.synchronousNames() != null) {
             // Set it even if empty: an included file may have another value.
             p.put(SYNCHRONOUS_STANDBY_NAMES, now.synchronousNames());

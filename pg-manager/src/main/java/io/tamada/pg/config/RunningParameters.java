@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,25 @@ public final class RunningParameters {
 
     private RunningParameters() {}
 
-    /// Returns the changed parameters that require a restart.
-    static PendingRestart pending(Connection connection, Parameters wanted) throws SQLException {
+    /// The server's own flag stays set when a pending value is removed from the files, and is also
+    /// set when the default replaces an equal value.
+    private static final String SETTINGS =
+"""
+SELECT name, setting, unit, vartype, set_by_file, pending_restart AND (set_by_file OR
+  lower(name) IN (SELECT lower(name) FROM pg_file_settings WHERE name IS NOT NULL)) AS pending
+FROM pg_settings, LATERAL (SELECT source = 'configuration file' AND setting IS DISTINCT FROM boot_val) s (set_by_file)
+WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_file'\
+""";
+
+    /// Returns the parameters that require a restart and differ from the wanted values.
+    ///
+    /// @param unwritten the parameters whose wanted value is not in the files
+    static PendingRestart pending(
+            Connection connection, Map<String, String> wanted, Set<String> unwritten)
+            throws SQLException {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
-        String sql =
-                "SELECT name, setting, unit, vartype, pending_restart FROM pg_settings WHERE context = 'postmaster'"
-                        + " AND name <> 'data_directory' AND name <> 'config_file'";
         try (Statement statement = connection.createStatement();
-                ResultSet r = statement.executeQuery(sql)) {
+                ResultSet r = statement.executeQuery(SETTINGS)) {
             while (r.next()) {
                 String name = SqlProbe.text(r, "name");
                 if (RecoverySettings.NAMES.contains(name)
@@ -43,14 +55,18 @@ public final class RunningParameters {
                                 SqlProbe.text(r, "setting"),
                                 r.getString("unit"),
                                 SqlProbe.text(r, "vartype"));
-                String value = wanted.values().get(name);
+                String value = wanted.get(name);
                 // The command line overrides the file, so the server does not report these as
                 // pending. For all others, trust the server: -1, for example, may resolve to the
                 // running value.
+                boolean unseen =
+                        unwritten.contains(name) || ControlledParameter.names().contains(name);
                 boolean differs =
-                        (value != null && ControlledParameter.names().contains(name))
-                                ? !same(running, value)
-                                : r.getBoolean("pending_restart");
+                        !unseen
+                                ? r.getBoolean("pending")
+                                : value == null
+                                        ? r.getBoolean("set_by_file")
+                                        : !same(running, value);
                 if (differs) {
                     changes.put(
                             name,

@@ -69,6 +69,9 @@ public final class ServerSettings {
     public final boolean removeDataOnDivergedTimelines;
     public final boolean removeDataOnMissingWal;
 
+    /// Whether a change is held back if it fails a [TrialStart] or would lock out a connection.
+    public final boolean trialStart;
+
     /// The directory for diverged WAL, saved before it is discarded; null to save none.
     public final @Nullable Path keepDivergedWal;
 
@@ -152,6 +155,7 @@ public final class ServerSettings {
         removeDataOnDivergedTimelines =
                 tree.flag("remove_data_directory_on_diverged_timelines", false);
         removeDataOnMissingWal = tree.flag("remove_data_directory_on_missing_wal", false);
+        trialStart = tree.flag("trial_start", true);
         String keep = tree.text("keep_diverged_wal");
         keepDivergedWal = keep == null || keep.isBlank() ? null : Path.of(keep);
         if (keepDivergedWal != null
@@ -186,6 +190,15 @@ public final class ServerSettings {
                 ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
         ConfigDocument shared = fallback.patched(ConfigDocument.of(entries(dynamic)));
         return of(scope, name, merge(shared, given), givenBootstrap);
+    }
+
+    /// Returns these settings with the binaries in another directory.
+    public ServerSettings withBinDir(Path directory) {
+        return of(
+                scope,
+                name,
+                given.patched(ConfigDocument.of(Map.of("bin_dir", directory.toString()))),
+                givenBootstrap);
     }
 
     /// Whether passwords must be stored as SCRAM for `pg_hba` to accept them. Before version 14,

@@ -3,7 +3,6 @@ package io.tamada.pg.server;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.config.AutoConf;
 import io.tamada.pg.config.ConfigFiles;
-import io.tamada.pg.config.ParameterTrial;
 import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
@@ -39,7 +38,7 @@ public final class PostgresInstance {
     public final ConfigFiles files;
     public final IntentFile intents;
     public final AutoConf autoConf;
-    public final ParameterTrial trial;
+
     public final KeptSession sql;
 
     /// @param sql outlives a change of the settings
@@ -62,7 +61,7 @@ public final class PostgresInstance {
         this.runner = runner;
         data = new DataDirectory(settings.dataDir);
         binaries = new Binaries(settings);
-        trial = new ParameterTrial(binaries, runner);
+
         control = new ControlFile(data, binaries, runner);
         postmaster = earlier != null ? earlier : new Postmaster(data, binaries.name("postgres"));
         postmaster.addProgram(binaries.name("postgres"));

@@ -92,6 +92,16 @@ public final class ServerStart {
         if (obstacle != null) {
             return failed(obstacle, false);
         }
+        TaskResult result =
+                configuration.startOrFallBack(instance, () -> attempt(instance, mode, by, fence));
+        // After several attempts, the first failure is the one to report.
+        return result instanceof TaskResult.Failed(String problem, boolean retry)
+                ? failed(problem, retry)
+                : result;
+    }
+
+    private TaskResult attempt(PostgresInstance instance, Mode mode, Deadline by, long fence)
+            throws InterruptedException {
         try {
             if (!memory.creation.isBootstrapping()) {
                 instance.intents.delete();

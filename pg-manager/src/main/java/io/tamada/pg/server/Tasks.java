@@ -188,6 +188,7 @@ public final class Tasks {
         switch (result) {
             case TaskResult.Succeeded _ -> {
                 progress.state(PostgresState.RUNNING);
+                configuration.started(instance);
                 settle(instance);
                 runCallback(instance, event);
             }
@@ -237,6 +238,9 @@ public final class Tasks {
                 .name("settle-server")
                 .start(() -> {
                     try {
+                        if (event != null) {
+                            configuration.started(instance);
+                        }
                         settle(instance);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -251,8 +255,13 @@ public final class Tasks {
             TaskProgress progress,
             long fence)
             throws InterruptedException {
+        // A restart for another upstream is the policy's, and does not depend on a trial.
         String obstacle =
-                instance.postmaster.find() == null ? null : configuration.restartObstacle(instance);
+                instance.postmaster.find() == null
+                        ? null
+                        : upstream == null
+                                ? configuration.restartRefusal(instance)
+                                : configuration.restartObstacle(instance);
         if (obstacle != null) {
             return new TaskResult.Failed(
                     "restart refused, the server keeps running: " + obstacle, true);
@@ -293,12 +302,24 @@ public final class Tasks {
                         : follow == null
                                 ? new ServerStart.Mode.AsLeft()
                                 : new ServerStart.Mode.Standby(follow, memory.role.isLeading());
-        return started(
-                instance,
-                start.start(instance, mode, timeout, fence),
-                Callbacks.Event.ON_RESTART,
-                PostgresState.RESTART_FAILED,
-                progress);
+        if (upstream == null) {
+            configuration.retryFallback();
+        }
+        TaskResult result =
+                started(
+                        instance,
+                        start.start(instance, mode, timeout, fence),
+                        Callbacks.Event.ON_RESTART,
+                        PostgresState.RESTART_FAILED,
+                        progress);
+        String fallback =
+                upstream == null && result.succeeded() ? configuration.fallbackReason() : null;
+        return fallback == null
+                ? result
+                : new TaskResult.Failed(
+                        "the server runs with its previous configuration, because with the new one "
+                                + fallback,
+                        true);
     }
 
     private TaskResult reinitialize(

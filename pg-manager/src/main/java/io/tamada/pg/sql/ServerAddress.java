@@ -102,7 +102,7 @@ public record ServerAddress(String host, String port) {
         return Integer.parseInt(port.split(",", -1)[0]);
     }
 
-    List<String> hosts() {
+    public List<String> hosts() {
         return List.of(host.split(",", -1));
     }
 

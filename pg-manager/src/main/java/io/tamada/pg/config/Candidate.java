@@ -1,0 +1,47 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.Values;
+import io.tamada.pg.ControlledParameter;
+import io.tamada.pg.storage.PgVersion;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A configuration that the user wants, before any trial.
+///
+/// @param problems messages about values that were already changed or ignored
+/// @param unusable the cluster-wide parameters that have their default because their value, given
+///   here, is invalid
+record Candidate(ServerConfig config, List<String> problems, Map<String, String> unusable) {
+
+    static Candidate of(
+            ServerSettings settings, ClusterSettings cluster, PgVersion version, MemberRole role) {
+        Parameters parameters = Parameters.configured(settings, version, role);
+        Map<String, String> unusable = new TreeMap<>();
+        cluster.document()
+                .section("postgresql", "parameters")
+                .root()
+                .forEach((name, value) -> {
+                    ControlledParameter controlled = ControlledParameter.named(name);
+                    String given = String.valueOf(value);
+                    if (value != null
+                            && controlled != null
+                            && controlled.fallback.equals(parameters.values().get(name))
+                            && (controlled.problem(given) != null
+                                    || isOtherNumber(given, controlled.fallback))) {
+                        unusable.put(name.toLowerCase(Locale.ROOT), given);
+                    }
+                });
+        return new Candidate(
+                ServerConfig.of(parameters, settings, role), parameters.problems(), unusable);
+    }
+
+    private static boolean isOtherNumber(String one, String other) {
+        return Values.integer(one).isPresent()
+                && Values.integer(other).isPresent()
+                && !Values.integer(one).equals(Values.integer(other));
+    }
+}

@@ -1,0 +1,70 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.time.Deadline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the changed settings that make a configuration fail, so that the other changes can take
+/// effect. Two settings that fail only together are both found.
+final class Culprits {
+
+    /// Settings that stay out, and why.
+    record Rejection(Set<String> settings, String reason) {
+
+        String text() {
+            return ServerConfig.paths(settings) + ": " + reason;
+        }
+    }
+
+    /// Tries the configuration without some of its changes.
+    interface Trial {
+        /// @return null if it is acceptable, otherwise the first reason why not
+        @Nullable String without(Set<String> changes) throws InterruptedException;
+    }
+
+    private Culprits() {}
+
+    /// @param by when to stop searching, and to reject all changes that remain
+    static List<Rejection> among(Set<String> changes, Trial trial, Deadline by)
+            throws InterruptedException {
+        List<Rejection> found = new ArrayList<>();
+        Set<String> out = new TreeSet<>();
+        while (!out.containsAll(changes)) {
+            String reason = trial.without(out);
+            if (reason == null) {
+                break;
+            }
+            Set<String> remaining = new TreeSet<>(changes);
+            remaining.removeAll(out);
+            Set<String> curing = new TreeSet<>();
+            Set<String> involved = new TreeSet<>();
+            for (Set<String> unit : units(remaining)) {
+                Set<String> more = new TreeSet<>(out);
+                more.addAll(unit);
+                String then = by.hasPassed() ? reason : trial.without(more);
+                if (!reason.equals(then)) {
+                    (then == null ? curing : involved).addAll(unit);
+                }
+            }
+            Set<String> blamed =
+                    !curing.isEmpty() ? curing : !involved.isEmpty() ? involved : remaining;
+            found.add(new Rejection(blamed, reason));
+            out.addAll(blamed);
+        }
+        return found;
+    }
+
+    /// A certificate and its key work only together, so the TLS parameters are one unit.
+    private static List<Set<String>> units(Set<String> settings) {
+        Map<String, Set<String>> units = new TreeMap<>();
+        settings.forEach(name ->
+                units.computeIfAbsent(name.startsWith("ssl") ? "ssl" : name, _ -> new TreeSet<>())
+                        .add(name));
+        return List.copyOf(units.values());
+    }
+}

@@ -1,0 +1,130 @@
+package io.tamada.pg.config;
+
+import io.tamada.pg.Credentials;
+import io.tamada.pg.hba.HbaRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the connections that new access rules refuse although the previous rules allowed them. A
+/// connection that neither seems to allow is ignored: it may come from a translated address.
+///
+/// @param total why the agent or all replication would be locked out; null if neither would
+/// @param partial the other connections that would be locked out
+record LockOuts(@Nullable String total, List<String> partial) {
+
+    static final LockOuts NONE = new LockOuts(null, List.of());
+
+    /// @param tlsOff whether the server has TLS disabled
+    record Rules(HbaRules entries, boolean tlsOff) {}
+
+    /// @param host null for any host
+    private record Login(
+            String purpose, Credentials role, String database, @Nullable String host) {}
+
+    /// @param local the host or socket directory by which the agent connects
+    /// @param members the hosts of the members, including this one
+    static LockOuts of(
+            Rules before,
+            Rules after,
+            ServerSettings settings,
+            String local,
+            List<String> members) {
+        String agent =
+                lost(
+                        before,
+                        after,
+                        new Login("the agent", settings.superuser, settings.database, local));
+        String anywhere = lost(before, after, replication(settings, null));
+        List<Login> standbys =
+                members.stream()
+                        .map(host -> replication(settings, host))
+                        .filter(login -> refusal(before, login) == null)
+                        .toList();
+        List<String> lost =
+                new ArrayList<>(
+                        standbys.stream()
+                                .map(login -> lost(before, after, login))
+                                .filter(Objects::nonNull)
+                                .toList());
+        if (agent != null || anywhere != null) {
+            return new LockOuts(agent != null ? agent : anywhere, List.of());
+        }
+        if (!lost.isEmpty() && lost.size() == standbys.size()) {
+            return new LockOuts(lost.getFirst(), List.of());
+        }
+        if (settings.useRewind) {
+            members.stream()
+                    .map(host ->
+                            lost(
+                                    before,
+                                    after,
+                                    new Login(
+                                            "pg_rewind", settings.rewind, settings.database, host)))
+                    .filter(Objects::nonNull)
+                    .forEach(lost::add);
+        }
+        return new LockOuts(null, lost);
+    }
+
+    private static Login replication(ServerSettings settings, @Nullable String host) {
+        return new Login("replication", settings.replication, "replication", host);
+    }
+
+    private static @Nullable String lost(Rules before, Rules after, Login login) {
+        String refusal = refusal(after, login);
+        if (refusal == null || refusal(before, login) != null) {
+            return null;
+        }
+        String host = login.host();
+        return "it would lock out %s (user %s%s): %s"
+                .formatted(
+                        login.purpose(),
+                        login.role().usernameOrSystemUser(),
+                        host == null
+                                ? ""
+                                : host.startsWith("/")
+                                        ? " on the Unix-domain socket"
+                                        : " from " + host,
+                        refusal);
+    }
+
+    /// Returns null unless the login is certain to fail.
+    private static @Nullable String refusal(Rules rules, Login login) {
+        Credentials role = login.role();
+        String user = role.usernameOrSystemUser();
+        boolean noTls = rules.tlsOff() || "disable".equals(role.tls().get("sslmode"));
+        HbaRules.Rule rule = rules.entries().match(login.database(), user, login.host(), noTls);
+        if (rule == null) {
+            return rules.entries().match(login.database(), user, login.host(), false) == null
+                    ? "no entry matches"
+                    : "only a hostssl entry matches, but TLS is off";
+        }
+        String why =
+                switch (rule.method()) {
+                    case "reject" -> "rejects it";
+                    case "scram-sha-256", "md5", "password" ->
+                            role.password() == null
+                                    ? "requires a password, but none is configured"
+                                    : null;
+                    case "cert" ->
+                            role.tls().containsKey("sslcert")
+                                    ? null
+                                    : "requires a certificate, but none is configured";
+                    case "peer" ->
+                            rule.line().contains("map=")
+                                            || user.equals(System.getProperty("user.name"))
+                                    ? null
+                                    : "requires the operating system user of that name";
+                    default -> null;
+                };
+        return why == null ? null : "'" + shown(rule.line()) + "' " + why;
+    }
+
+    /// Returns an entry without the secrets of its LDAP or RADIUS options.
+    static String shown(String line) {
+        return line.strip()
+                .replaceAll("(?i)(\\w*(?:passw|secret)\\w*=)(\"[^\"]*\"|\\S+)", "$1******");
+    }
+}

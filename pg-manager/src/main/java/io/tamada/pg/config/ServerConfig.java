@@ -1,0 +1,96 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.MemberRole;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What the user has configured for the server's files in one role. It is tried, held back and
+/// restored by setting: a parameter, [#HBA] or [#IDENT]. What the policy orders, such as the
+/// replication source and the synchronous standbys, is not part of it and is never held back.
+///
+/// @param hba null if the agent leaves the file as it is
+/// @param ident likewise
+public record ServerConfig(
+        Map<String, String> parameters, @Nullable List<String> hba, @Nullable List<String> ident) {
+
+    static final String HBA = "pg_hba";
+    static final String IDENT = "pg_ident";
+
+    /// The member publishes these, so a server with other values would be unreachable.
+    private static final Set<String> ADDRESS = Set.of("listen_addresses", "port", "cluster_name");
+
+    public ServerConfig {
+        Map<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        sorted.putAll(parameters);
+        parameters = Collections.unmodifiableMap(sorted);
+        hba = hba == null || hba.isEmpty() ? null : List.copyOf(hba);
+        ident = ident == null || ident.isEmpty() ? null : List.copyOf(ident);
+    }
+
+    static ServerConfig of(Parameters parameters, ServerSettings settings, MemberRole role) {
+        return new ServerConfig(
+                parameters.values(), settings.hba.replacing(role), settings.ident.replacing(role));
+    }
+
+    /// Returns the settings that differ and may be held back, in lower case.
+    Set<String> changesFrom(ServerConfig other) {
+        Set<String> names = new TreeSet<>(List.of(HBA, IDENT));
+        parameters.keySet().forEach(name -> names.add(name.toLowerCase(java.util.Locale.ROOT)));
+        other.parameters
+                .keySet()
+                .forEach(name -> names.add(name.toLowerCase(java.util.Locale.ROOT)));
+        names.removeIf(
+                name -> ADDRESS.contains(name) || Objects.equals(value(name), other.value(name)));
+        return names;
+    }
+
+    private @Nullable Object value(String setting) {
+        return switch (setting) {
+            case HBA -> hba;
+            case IDENT -> ident;
+            default -> parameters.get(setting);
+        };
+    }
+
+    /// Returns a copy in which these settings are as in another configuration.
+    ServerConfig with(Collection<String> settings, ServerConfig from) {
+        Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        values.putAll(parameters);
+        settings.forEach(name -> values.compute(name, (_, _) -> from.parameters.get(name)));
+        return new ServerConfig(
+                values,
+                settings.contains(HBA) ? from.hba : hba,
+                settings.contains(IDENT) ? from.ident : ident);
+    }
+
+    /// Returns a copy with these parameters.
+    ServerConfig with(Map<String, String> changed) {
+        return with(changed.keySet(), new ServerConfig(changed, null, null));
+    }
+
+    static boolean isParameter(String setting) {
+        return !setting.equals(HBA) && !setting.equals(IDENT);
+    }
+
+    /// Returns the names of settings as they are written in the agent's configuration.
+    static String paths(Collection<String> settings) {
+        return settings.stream()
+                .sorted()
+                .map(name -> (isParameter(name) ? "postgresql.parameters." : "postgresql.") + name)
+                .collect(Collectors.joining(", "));
+    }
+
+    /// The values may contain passwords.
+    @Override
+    public String toString() {
+        return "ServerConfig" + parameters.keySet();
+    }
+}

@@ -1,0 +1,266 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.server.PostgresInstance;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tries the wanted configuration on a thread of its own, for all roles at once, so that neither
+/// the engine nor a promotion waits for it.
+final class Trials implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(Trials.class.getName());
+    private static final List<MemberRole> ROLES =
+            List.of(MemberRole.PRIMARY, MemberRole.REPLICA, MemberRole.STANDBY_LEADER);
+    private static final Duration SEARCH_MAX = Duration.ofSeconds(20);
+    private static final Duration RETRY_MIN = Duration.ofSeconds(4);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+    /// Everything in the settings that a verdict depends on.
+    private record Question(
+            Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
+
+    private record Job(PostgresInstance instance, Question question) {}
+
+    /// @param delay the time until the trial is repeated, unless all verdicts are final
+    private record Answer(
+            Question question,
+            Map<MemberRole, Verdict> verdicts,
+            Duration delay,
+            Deadline repeat) {}
+
+    /// Receives the end of each trial.
+    interface Listener {
+        /// @param installs whether the files may have to change
+        void decided(boolean installs) throws InterruptedException;
+    }
+
+    private final TimeSource time;
+    private final LastGood lastGood;
+    private final Listener listener;
+    private volatile Supplier<List<String>> members = List::of;
+
+    private @Nullable Job latest;
+    private @Nullable Answer answer;
+    private @Nullable Thread worker;
+
+    /// The number of trials that were requested, and the last request that has an answer.
+    private long requested;
+
+    private long answered;
+    private boolean hasPassed;
+    private boolean closed;
+
+    Trials(TimeSource time, LastGood lastGood, Listener listener) {
+        this.time = time;
+        this.lastGood = lastGood;
+        this.listener = listener;
+    }
+
+    void useMembers(Supplier<List<String>> hosts) {
+        members = hosts;
+    }
+
+    /// Starts a trial unless these settings have had one.
+    ///
+    /// @return true if their verdict is there; otherwise the listener is called when it is
+    boolean submit(PostgresInstance instance, ClusterSettings cluster) throws InterruptedException {
+        Question question = question(instance, cluster);
+        synchronized (this) {
+            Job before = latest;
+            latest = new Job(instance, question);
+            if (before == null || !before.question().equals(question)) {
+                repeat();
+            }
+            return answer != null && answer.question().equals(question);
+        }
+    }
+
+    private static Question question(PostgresInstance instance, ClusterSettings cluster)
+            throws InterruptedException {
+        Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
+        for (MemberRole role : ROLES) {
+            candidates.put(
+                    role, Candidate.of(instance.settings, cluster, instance.version(), role));
+        }
+        return new Question(
+                candidates,
+                instance.binaries.path("postgres") + instance.version(),
+                instance.settings.trialStart);
+    }
+
+    /// Tries the same settings again, because files may have changed.
+    synchronized void repeat() {
+        if (latest == null || closed) {
+            return;
+        }
+        requested++;
+        if (worker == null) {
+            worker = Thread.ofVirtual().name("configuration-trial").start(this::work);
+        }
+    }
+
+    /// Repeats a trial that has not passed entirely, at growing intervals.
+    synchronized void repeatIfDue() {
+        if (worker == null
+                && answer != null
+                && answer.question().trialStart()
+                && answer.repeat().hasPassed()
+                && !answer.verdicts().values().stream().allMatch(Verdict::isFinal)) {
+            repeat();
+        }
+    }
+
+    /// Waits for the verdict of the last request.
+    synchronized void awaitVerdict(Deadline by) throws InterruptedException {
+        long request = requested;
+        while (answered < request && worker != null && !by.hasPassed()) {
+            TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
+        }
+    }
+
+    /// Waits until the listener has returned as well.
+    synchronized boolean awaitIdle(Deadline by) throws InterruptedException {
+        while (worker != null && !by.hasPassed()) {
+            TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
+        }
+        return worker == null;
+    }
+
+    /// Returns the newest verdict, which may be that of earlier settings; null before the first.
+    synchronized @Nullable Verdict verdict(MemberRole role) {
+        return answer == null
+                ? null
+                : answer.verdicts()
+                        .get(
+                                role.isPrimary()
+                                        ? MemberRole.PRIMARY
+                                        : ROLES.contains(role) ? role : MemberRole.REPLICA);
+    }
+
+    /// Whether trial starts are known to work on this host.
+    synchronized boolean hasPassed() {
+        return hasPassed;
+    }
+
+    /// Tries settings on the caller's thread, and installs nothing.
+    Map<MemberRole, Verdict> check(PostgresInstance instance, ClusterSettings cluster)
+            throws InterruptedException {
+        return judge(new Job(instance, question(instance, cluster)));
+    }
+
+    private Map<MemberRole, Verdict> judge(Job job) throws InterruptedException {
+        ConfigTrial trial =
+                new ConfigTrial(
+                        job.instance(),
+                        lastGood.inForce(job.instance()),
+                        members,
+                        Deadline.after(time, SEARCH_MAX));
+        Map<Candidate, Verdict> distinct = new HashMap<>();
+        Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
+        for (Map.Entry<MemberRole, Candidate> e : job.question().candidates().entrySet()) {
+            Verdict verdict = distinct.get(e.getValue());
+            if (verdict == null) {
+                verdict = trial.judge(e.getValue());
+                distinct.put(e.getValue(), verdict);
+            }
+            verdicts.put(e.getKey(), verdict);
+        }
+        return verdicts;
+    }
+
+    private void work() {
+        try {
+            while (true) {
+                Job job;
+                long request;
+                synchronized (this) {
+                    job = latest;
+                    request = requested;
+                    if (job == null || request == answered || closed) {
+                        ended();
+                        return;
+                    }
+                }
+                listener.decided(accept(job.question(), judgeOrWaive(job), request));
+            }
+        } catch (InterruptedException e) {
+            ended();
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.ERROR, "Could not install the configuration", e);
+            ended();
+        }
+    }
+
+    /// An error of the trial itself must not freeze the configuration.
+    private Map<MemberRole, Verdict> judgeOrWaive(Job job) throws InterruptedException {
+        try {
+            return judge(job);
+        } catch (RuntimeException e) {
+            LOG.log(System.Logger.Level.ERROR, "Could not try the configuration", e);
+            Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
+            job.question()
+                    .candidates()
+                    .forEach((role, candidate) ->
+                            verdicts.put(
+                                    role,
+                                    new Verdict(
+                                            candidate.config(),
+                                            candidate.config(),
+                                            candidate.problems(),
+                                            List.of(),
+                                            List.of(),
+                                            new TrialOutcome.NotRun(e.toString()))));
+            return verdicts;
+        }
+    }
+
+    /// @return true if there is something new to install
+    private synchronized boolean accept(
+            Question question, Map<MemberRole, Verdict> verdicts, long request) {
+        if (latest == null || !latest.question().equals(question)) {
+            return false;
+        }
+        Answer before = answer;
+        boolean same =
+                before != null
+                        && before.question().equals(question)
+                        && accepted(before.verdicts()).equals(accepted(verdicts));
+        Duration doubled = before != null && same ? before.delay().multipliedBy(2) : RETRY_MIN;
+        Duration delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
+        answer = new Answer(question, verdicts, delay, Deadline.after(time, delay));
+        answered = request;
+        hasPassed |=
+                verdicts.values().stream()
+                        .anyMatch(v -> v.outcome() instanceof TrialOutcome.Passed);
+        notifyAll();
+        return !same;
+    }
+
+    private static List<ServerConfig> accepted(Map<MemberRole, Verdict> verdicts) {
+        return verdicts.values().stream().map(Verdict::accepted).toList();
+    }
+
+    private synchronized void ended() {
+        worker = null;
+        notifyAll();
+    }
+
+    /// Ends the trial in progress, so that nothing is installed afterwards.
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (worker != null) {
+            worker.interrupt();
+        }
+    }
+}
