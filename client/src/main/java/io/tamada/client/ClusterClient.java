@@ -11,7 +11,10 @@ import io.tamada.client.internal.PauseSwitch;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.RollingRestart;
+import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
+import io.tamada.client.internal.config.ConfigPast;
+import io.tamada.client.internal.config.ConfigReview;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.dcs.Subscription;
@@ -149,9 +152,40 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /// Replaces the dynamic configuration with the result of the function. The change is refused if
-    /// it adds an invalid value or the configuration was modified concurrently.
+    /// it adds a problem that [#checkConfig] reports, such as a misspelled setting or a value that
+    /// a member's PostgreSQL rejects, or if the configuration was modified concurrently. Other
+    /// unknown keys are stored.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(() -> new ConfigEdit(access.dcs()).apply(change));
+        return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, false));
+    }
+
+    /// Like [#editConfig(UnaryOperator)], but refuses only invalid values of the cluster's own
+    /// settings, such as `ttl`. The members still keep out what they cannot run with.
+    public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
+        return checked(() -> new ConfigEdit(access.dcs()).apply(access, change, true));
+    }
+
+    /// Asks every member to try the result of the function, and changes nothing. If the function
+    /// changes nothing, the present configuration is checked.
+    public ConfigCheck checkConfig(UnaryOperator<ConfigDocument> change) {
+        ConfigDocument before = config();
+        return new ConfigReview(access, new ConfigChange(before, change.apply(before)))
+                .everywhere();
+    }
+
+    /// Returns the last versions of the dynamic configuration, newest first.
+    ///
+    /// @throws ClientException if no member keeps a history
+    public List<ConfigRevision> configHistory() {
+        return new ConfigPast(access).history();
+    }
+
+    /// Restores the dynamic configuration as it was before the last changes. A pause is left as it
+    /// is. This is itself a change, which can be undone.
+    ///
+    /// @param steps the number of changes to undo, at least 1
+    public OperationResult undoConfig(int steps) {
+        return forceConfig(current -> new ConfigPast(access).previous(current, steps));
     }
 
     /// Reloads the configuration file of a member.

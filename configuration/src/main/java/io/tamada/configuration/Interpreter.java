@@ -75,12 +75,19 @@ final class Interpreter {
     /// @param problems receives a message for each value that is not used as written
     static ConfigDocument dynamic(
             Catalogue catalogue, ConfigDocument given, List<String> problems) {
+        return dynamic(
+                catalogue,
+                given,
+                (_, path, text) -> problems.add(String.join(".", path) + ": " + text));
+    }
+
+    static ConfigDocument dynamic(Catalogue catalogue, ConfigDocument given, Report report) {
         String key = PARAMETERS.getFirst();
         Branch branch = catalogue.dynamicRoot().children.get(key);
         if (branch == null || given.at(key) == null) {
             return given;
         }
-        Report report = (_, path, text) -> problems.add(String.join(".", path) + ": " + text);
+
         Map<String, @Nullable Object> root = new LinkedHashMap<>(given.root());
         root.put(
                 key,

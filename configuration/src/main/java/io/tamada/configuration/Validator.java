@@ -37,6 +37,14 @@ final class Validator {
         new CrossChecks(catalogue, local, findings).check();
     }
 
+    /// Checks only the keys of the initial dynamic configuration.
+    void checkDynamic() {
+        level(
+                catalogue.dynamicRoot(),
+                local.document().section("bootstrap", "dcs").root(),
+                Catalogue.FIRST_DYNAMIC);
+    }
+
     private void level(Branch branch, Map<?, ?> values, List<String> path) {
         Set<String> own = userDefinedKeys(path);
         values.forEach((name, value) -> {

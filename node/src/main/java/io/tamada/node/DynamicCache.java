@@ -5,6 +5,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a copy of the dynamic configuration in `patroni.dynamic.json` in the data directory. The
 /// copy applies until the DCS responds, and a leader restores it if the DCS has lost the
-/// configuration.
+/// configuration. It also keeps the [ConfigHistory] there.
 final class DynamicCache implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(DynamicCache.class.getName());
@@ -34,12 +35,33 @@ final class DynamicCache implements AutoCloseable {
     /// The retry interval for a failed write. An HA event triggers an earlier retry.
     private static final long RETRY_SECONDS = 60;
 
+    private static final String HISTORY = "tamada.config.history";
+
     private final Path dataDir;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean closed;
+    private ConfigHistory history;
 
     DynamicCache(Path dataDir) {
         this.dataDir = dataDir;
+        history = readHistory();
+    }
+
+    private ConfigHistory readHistory() {
+        try {
+            return ConfigHistory.parse(Files.readString(dataDir.resolve(HISTORY)));
+        } catch (IOException | JsonException e) {
+            return ConfigHistory.EMPTY;
+        }
+    }
+
+    /// Returns the history, up to the configuration that the member has now.
+    synchronized ConfigHistory history(HaNode node) {
+        ClusterView view = node.status().view();
+        if (view != null && view.config() != null) {
+            history = history.with(view.config().value(), node.time().wall());
+        }
+        return history;
     }
 
     /// Returns the saved configuration; empty if it is missing or invalid.
@@ -68,6 +90,7 @@ final class DynamicCache implements AutoCloseable {
                 .name("dynamic-cache")
                 .start(() -> {
                     ConfigDocument written = read().orElse(ConfigDocument.EMPTY);
+                    ConfigHistory saved = ConfigHistory.EMPTY;
                     try (events) {
                         while (!closed) {
                             HaStatus status = node.status();
@@ -78,8 +101,14 @@ final class DynamicCache implements AutoCloseable {
                             if (ours
                                     && !current.root().isEmpty()
                                     && !current.equals(written)
-                                    && write(current)) {
+                                    && write(
+                                            PostgresSettings.DYNAMIC_COPY,
+                                            Json.compact(current.root()))) {
                                 written = current;
+                            }
+                            ConfigHistory seen = history(node);
+                            if (ours && !seen.equals(saved) && write(HISTORY, seen.text())) {
+                                saved = seen;
                             }
                             boolean _ = wakeUps.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
                             wakeUps.drainPermits();
@@ -101,14 +130,14 @@ final class DynamicCache implements AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    private boolean write(ConfigDocument document) {
+    private boolean write(String name, String text) {
         if (!Files.exists(dataDir.resolve("PG_VERSION")) || ServerRecord.leadsElsewhere(dataDir)) {
             return false;
         }
         Path temporary = null;
         try {
-            temporary = Files.createTempFile(dataDir, PostgresSettings.DYNAMIC_COPY, "");
-            Files.writeString(temporary, Json.compact(document.root()));
+            temporary = Files.createTempFile(dataDir, name, "");
+            Files.writeString(temporary, text);
             boolean forGroup =
                     Files.getPosixFilePermissions(dataDir).contains(PosixFilePermission.GROUP_READ);
             Set<PosixFilePermission> permissions =
@@ -116,7 +145,7 @@ final class DynamicCache implements AutoCloseable {
             Files.setPosixFilePermissions(temporary, permissions);
             Files.move(
                     temporary,
-                    dataDir.resolve(PostgresSettings.DYNAMIC_COPY),
+                    dataDir.resolve(name),
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
             return true;
@@ -124,7 +153,7 @@ final class DynamicCache implements AutoCloseable {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Failed to write {0}: {1}",
-                    dataDir.resolve(PostgresSettings.DYNAMIC_COPY),
+                    dataDir.resolve(name),
                     e.toString());
             deleteQuietly(temporary);
             return false;

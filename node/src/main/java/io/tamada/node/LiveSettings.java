@@ -63,6 +63,15 @@ final class LiveSettings {
         List<String> unusable = new ArrayList<>();
         ConfigDocument dynamic = own.usable(cluster.document(), unusable);
         report(unusable);
+        return merged(own, dynamic);
+    }
+
+    /// Returns the PostgreSQL settings for a dynamic configuration that is only being checked.
+    PostgresSettings candidate(ClusterSettings cluster) {
+        return merged(local, local.usable(cluster.document(), new ArrayList<>()));
+    }
+
+    private static PostgresSettings merged(LocalConfiguration own, ConfigDocument dynamic) {
         ConfigDocument merged =
                 PostgresSettings.merge(
                         dynamic.section("postgresql"), own.document().section("postgresql"));

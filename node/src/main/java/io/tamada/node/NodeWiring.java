@@ -154,7 +154,16 @@ final class NodeWiring {
                     postgres.readFilesAgain();
                 };
         RunningNode running =
-                new RunningNode(reader, live, agent, peers, host, everywhere, citus, poolers);
+                new RunningNode(
+                        reader,
+                        live,
+                        agent,
+                        peers,
+                        host,
+                        new ConfigRequests(agent, live, postgres, cache),
+                        everywhere,
+                        citus,
+                        poolers);
         parts.add(running.serve(restSettings));
         parts.add(agent.listen(listeners));
         live.follow(agent);

@@ -5,9 +5,9 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
-import io.tamada.ha.HaStatus;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.RestServer;
@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class RunningNode implements HostProgram {
     private final HaAgent agent;
     private final SwappablePeers peers;
     private final NodeHost host;
+    private final ConfigRequests configs;
     private final NodeWiring.Reloaded reloaded;
     private final @Nullable Citus citus;
     private final @Nullable Poolers poolers;
@@ -54,6 +56,7 @@ final class RunningNode implements HostProgram {
             HaAgent agent,
             SwappablePeers peers,
             NodeHost host,
+            ConfigRequests configs,
             NodeWiring.Reloaded reloaded,
             @Nullable Citus citus,
             @Nullable Poolers poolers) {
@@ -63,6 +66,7 @@ final class RunningNode implements HostProgram {
         this.agent = agent;
         this.peers = peers;
         this.host = host;
+        this.configs = configs;
         this.reloaded = reloaded;
         this.citus = citus;
     }
@@ -190,7 +194,7 @@ final class RunningNode implements HostProgram {
                 NodeChecks.refuseOn(next.findings());
             }
             apply(next);
-            HaStatus _ = agent.freshStatus(RELOAD_WAIT);
+            configs.awaitReload(RELOAD_WAIT);
         } catch (IOException | RuntimeException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
@@ -261,6 +265,11 @@ final class RunningNode implements HostProgram {
         if (poolers != null) {
             poolers.resume();
         }
+    }
+
+    @Override
+    public Optional<ConfigService> configService() {
+        return Optional.of(configs);
     }
 
     @Override

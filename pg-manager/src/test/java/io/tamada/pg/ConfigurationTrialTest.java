@@ -37,6 +37,8 @@ class ConfigurationTrialTest extends ServerFixture {
         one.manager.settings(one.settings());
         one.bootstrap();
         one.configure(Map.of());
+        // This starts the periodic work.
+        assertThat(one.manager.storageFault()).isNull();
         return one;
     }
 
@@ -86,6 +88,7 @@ class ConfigurationTrialTest extends ServerFixture {
                         "host all all 127.0.0.1/32 md5",
                         "host replication all 127.0.0.1/32 md6 ldapbindpasswd=hidden"));
         one.section.put("pg_ident", List.of("map only_two"));
+        one.section.put("custom_conf", "none.conf");
         change(
                 one,
                 Map.of(
@@ -105,13 +108,15 @@ class ConfigurationTrialTest extends ServerFixture {
                         "7s"));
 
         assertThat(alarms(one, "configuration_rejected"))
-                .hasSize(5)
+                .hasSize(6)
+                .anySatisfy(a ->
+                        assertThat(a).startsWith("postgresql.custom_conf:").contains("none.conf"))
                 .anySatisfy(a ->
                         assertThat(a)
                                 .contains(
                                         "parameters.max_connections",
                                         "parameters.superuser_reserved_connections",
-                                        "must be less than max_connections"))
+                                        "must be less than"))
                 .anySatisfy(a ->
                         assertThat(a).startsWith("postgresql.parameters.ssl,").contains("none.crt"))
                 .anySatisfy(a ->
@@ -137,7 +142,7 @@ class ConfigurationTrialTest extends ServerFixture {
         one.succeed(START);
         assertThat(one.sql("SHOW max_connections")).isEqualTo("100");
         assertThat(one.sql("SHOW work_mem")).isEqualTo("5MB");
-        assertThat(alarms(one, "configuration_rejected")).hasSize(5);
+        assertThat(alarms(one, "configuration_rejected")).hasSize(6);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.rest;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Callbacks from the REST API to the application that hosts the member.
@@ -45,6 +46,12 @@ public interface HostProgram {
     /// minor upgrade.
     default boolean isServerOutdated() {
         return false;
+    }
+
+    /// Returns the service that checks and remembers dynamic configurations; empty if there is
+    /// none.
+    default Optional<ConfigService> configService() {
+        return Optional.empty();
     }
 
     /// Returns the number of queued log records.

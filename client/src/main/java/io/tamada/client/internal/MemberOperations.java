@@ -93,16 +93,25 @@ public record MemberOperations(ClusterAccess access) {
     /// affect the others too.
     public Outcome restartInOrder(List<RestartOrder> entries, RestartRequest request) {
         Outcome outcome = Outcome.DONE;
+        boolean tried = false;
         List<RestartOrder> left = new ArrayList<>(entries);
         while (!left.isEmpty()) {
             RestartOrder entry = left.removeFirst();
             MemberStatus member = entry.member();
+            if (member.isPrimary() && member.isRestartPending() && !outcome.isSuccess() && !tried) {
+                access.progress()
+                        .warning(
+                                "No standby has restarted with the pending changes. Not restarted: "
+                                        + member.name());
+                break;
+            }
             if (entry.restartedPrimary() != null) {
                 awaitReplay(member, access.facts(entry.restartedPrimary()).position());
             }
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
             outcome = outcome.worse(one.outcome());
+            tried |= one.isSuccess();
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
                 access.progress()
                         .warning(

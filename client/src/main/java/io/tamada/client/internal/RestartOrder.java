@@ -1,43 +1,35 @@
 package io.tamada.client.internal;
 
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.SharedParameter;
-import io.tamada.ha.model.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One position in the restart order. Some parameters must not be lower on a standby than on its
-/// primary, so standbys restart first when one is raised and last when one is lowered.
+/// primary, so standbys restart last when one is lowered. They try any other change first.
 ///
-/// @param member a standby restarts twice if one parameter is raised and another is lowered
+/// @param member a standby restarts twice if there are changes of both kinds
 /// @param restartedPrimary the primary whose WAL record of the lowered value the standby must
 ///   replay first; null if there is nothing to wait for
 public record RestartOrder(MemberStatus member, @Nullable MemberStatus restartedPrimary) {
 
-    private static final Set<String> SHARED =
-            Stream.of(SharedParameter.values())
-                    .filter(SharedParameter::standbyNeedsPrimaryValue)
-                    .map(SharedParameter::parameter)
-                    .collect(Collectors.toUnmodifiableSet());
-
     /// The restart order for a primary and its standbys.
     public static List<RestartOrder> of(List<MemberStatus> chosen) {
-        boolean raises = raises(chosen);
-        boolean lowers = lowers(chosen);
+        boolean lowers = chosen.stream().anyMatch(m -> m.pendingRestart().lowersSharedLimit());
+        // An old Patroni does not say what is pending.
+        boolean standbysFirst =
+                chosen.stream()
+                        .anyMatch(m ->
+                                lowers
+                                        ? m.pendingRestart().beginsWithStandbys()
+                                        : m.isRestartPending());
         List<MemberStatus> primaries = chosen.stream().filter(MemberStatus::isPrimary).toList();
         List<MemberStatus> standbys = chosen.stream().filter(m -> !m.isPrimary()).toList();
-        if (primaries.isEmpty() || standbys.isEmpty() || !(raises || lowers)) {
+        if (primaries.isEmpty() || standbys.isEmpty() || !(standbysFirst || lowers)) {
             return entries(chosen, null);
         }
         List<RestartOrder> order = new ArrayList<>();
-        if (raises) {
+        if (standbysFirst) {
             order.addAll(entries(standbys, null));
         }
         order.addAll(entries(primaries, null));
@@ -50,26 +42,5 @@ public record RestartOrder(MemberStatus member, @Nullable MemberStatus restarted
     private static List<RestartOrder> entries(
             List<MemberStatus> members, @Nullable MemberStatus restartedPrimary) {
         return members.stream().map(m -> new RestartOrder(m, restartedPrimary)).toList();
-    }
-
-    static boolean raises(List<MemberStatus> members) {
-        return changes(members, difference -> difference > 0);
-    }
-
-    static boolean lowers(List<MemberStatus> members) {
-        return changes(members, difference -> difference < 0);
-    }
-
-    private static boolean changes(List<MemberStatus> members, LongPredicate wanted) {
-        return members.stream()
-                .flatMap(m -> m.pendingRestart().reasons().entrySet().stream())
-                .filter(change -> SHARED.contains(change.getKey()))
-                .map(Map.Entry::getValue)
-                .anyMatch(change -> wanted.test(difference(change)));
-    }
-
-    private static long difference(PendingRestart.Change change) {
-        long before = Values.integer(change.oldValue()).orElse(0);
-        return Values.integer(change.newValue()).orElse(before) - before;
     }
 }

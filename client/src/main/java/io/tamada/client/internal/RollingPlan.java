@@ -2,46 +2,70 @@ package io.tamada.client.internal;
 
 import io.tamada.client.RestartStep;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /// Computes the steps of a rolling restart.
 ///
 /// A standby must not have a lower value than its primary for some parameters. So standbys go first
-/// when one is raised. When one is lowered the leader goes first and in place, because a promoted
-/// standby would still have the old value.
+/// when one is raised. When one is lowered the leader restarts before them and in place, because a
+/// promoted standby would still have the old value. Any other change is tried on the standbys first
+/// even then.
 ///
 /// @param needed the members that have to restart
-record RollingPlan(GroupView view, List<MemberStatus> needed) {
+public record RollingPlan(GroupView view, List<MemberStatus> needed) {
 
     /// @throws InvalidRequest if the cluster is not healthy enough for a rolling restart
     List<RestartStep> steps() {
-        MemberStatus leader = view.leader();
-        if (leader == null) {
+        if (view.leader() == null) {
             throw new InvalidRequest("This cluster has no leader");
         }
         if (needed.isEmpty()) {
             return List.of();
         }
         requireHealthy();
-        // Asynchronous standbys first: each can then replace a synchronous one.
-        List<MemberStatus> standbys =
-                needed.stream()
-                        .filter(m -> !view.isLeader(m))
-                        .sorted(Comparator.comparing(this::isSynchronous))
+        standbys().forEach(this::requireReplacement);
+        return order(MemberStatus::pendingRestart);
+    }
+
+    /// Returns the steps for changes that are not pending yet, whatever the health of the cluster.
+    ///
+    /// @param restarts by member name
+    public static List<RestartStep> order(GroupView view, Map<String, PendingRestart> restarts) {
+        List<MemberStatus> needed =
+                view.members().stream()
+                        .filter(m -> restarts.containsKey(m.name().value()))
                         .toList();
-        standbys.forEach(this::requireReplacement);
+        return new RollingPlan(view, needed)
+                .order(m -> restarts.getOrDefault(m.name().value(), PendingRestart.NONE));
+    }
+
+    /// Asynchronous standbys first: each can then replace a synchronous one.
+    private List<MemberStatus> standbys() {
+        return needed.stream()
+                .filter(m -> !view.isLeader(m))
+                .sorted(Comparator.comparing(this::isSynchronous))
+                .toList();
+    }
+
+    private List<RestartStep> order(Function<MemberStatus, PendingRestart> pending) {
+        MemberStatus leader = view.leader();
+        List<MemberStatus> standbys = standbys();
         List<RestartStep> restarts =
                 standbys.stream().map(m -> step(RestartStep.Action.RESTART_STANDBY, m)).toList();
-        if (!needed.contains(leader)) {
+        if (leader == null || !needed.contains(leader)) {
             return restarts;
         }
-        boolean lowers = RestartOrder.lowers(List.of(leader));
+        boolean lowers = pending.apply(leader).lowersSharedLimit();
         boolean hasCandidate =
                 view.members().stream().anyMatch(m -> !view.isLeader(m) && !m.tags().noFailover());
         List<RestartStep> steps = new ArrayList<>();
-        if (!lowers || RestartOrder.raises(standbys)) {
+        if (!lowers
+                || standbys.stream().map(pending).anyMatch(PendingRestart::beginsWithStandbys)) {
             steps.addAll(restarts);
         }
         steps.add(

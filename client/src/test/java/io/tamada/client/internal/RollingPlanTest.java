@@ -21,13 +21,17 @@ import org.junit.jupiter.api.Test;
 class RollingPlanTest {
 
     private static MemberStatus member(String name, String from, String to) {
+        return member(
+                name,
+                new PendingRestart(Map.of("max_connections", new PendingRestart.Change(from, to))));
+    }
+
+    private static MemberStatus member(String name, PendingRestart pending) {
         return MemberStatus.builder(MemberName.of(name))
                 .state("running")
                 .role(name.equals("a") ? "primary" : "replica")
                 .replicationState("streaming")
-                .pendingRestart(
-                        new PendingRestart(
-                                Map.of("max_connections", new PendingRestart.Change(from, to))))
+                .pendingRestart(pending)
                 .build();
     }
 
@@ -68,6 +72,35 @@ class RollingPlanTest {
         List<MemberStatus> all = changing("200", "100", "a", "b");
 
         assertThat(plan(false, all, all)).isEqualTo("RESTART_LEADER a, RESTART_STANDBY b");
+    }
+
+    @Test
+    void anotherChangeBesideALoweredValueIsTriedOnTheStandbysFirst() {
+        PendingRestart both =
+                new PendingRestart(
+                        Map.of(
+                                "max_connections",
+                                new PendingRestart.Change("200", "100"),
+                                "shared_buffers",
+                                new PendingRestart.Change("1GB", "9GB")));
+        List<MemberStatus> all = List.of(member("a", both), member("b", both));
+
+        assertThat(plan(false, all, all))
+                .isEqualTo("RESTART_STANDBY b, RESTART_LEADER a, RESTART_STANDBY b");
+        assertThat(RestartOrder.of(all))
+                .extracting(entry -> entry.member().name().value())
+                .containsExactly("b", "a", "b");
+    }
+
+    @Test
+    void aRestartByNameBeginsWithTheStandbysIfAnythingIsPending() {
+        PendingRestart memory =
+                new PendingRestart(
+                        Map.of("shared_buffers", new PendingRestart.Change("1GB", "9GB")));
+
+        assertThat(RestartOrder.of(List.of(member("a", memory), member("b", memory))))
+                .extracting(entry -> entry.member().name().value())
+                .containsExactly("b", "a");
     }
 
     @Test

@@ -2,15 +2,23 @@ package io.tamada.ctl.command;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import io.tamada.client.ConfigCheck;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
+import io.tamada.client.internal.config.ConfigPast;
+import io.tamada.client.internal.config.ConfigReview;
 import io.tamada.client.internal.config.YamlText;
+import io.tamada.configuration.ConfigDifference;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.ConfigText;
+import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
@@ -30,7 +38,9 @@ import picocli.CommandLine.Parameters;
             "  tamadactl edit-config batman",
             "  tamadactl edit-config batman -s loop_wait=5 -p max_connections=200 --force",
             "  tamadactl edit-config batman -s synchronous_mode=null",
-            "  tamadactl edit-config batman --apply patch.yaml"
+            "  tamadactl edit-config batman --apply patch.yaml",
+            "  tamadactl edit-config batman -p shared_preload_libraries=auto_explain --check",
+            "  tamadactl edit-config batman --undo"
         })
 final class EditConfigCommand extends CtlCommand {
 
@@ -77,7 +87,31 @@ final class EditConfigCommand extends CtlCommand {
             description = "Replace the whole configuration with a YAML file; - for standard input.")
     private @Nullable String replace;
 
-    @Option(names = "--force", description = "Do not ask for confirmation.")
+    @Option(
+            names = "--check",
+            description =
+                    "Have every member try the change, or the present configuration if no change is given, and change nothing. Exits with 1 if there is a problem.")
+    private boolean check;
+
+    @Option(
+            names = "--undo",
+            description =
+                    "Restore the configuration as it was before the last change. A pause is left as it is.")
+    private boolean undo;
+
+    @Option(
+            names = "--steps",
+            paramLabel = "N",
+            description = "With --undo: the number of changes to undo. Default: 1.")
+    private @Nullable Integer steps;
+
+    @Option(names = "--history", description = "Show the last ten changes, without secrets.")
+    private boolean history;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Do not ask for confirmation, and do not have the members try the change first.")
     private boolean force;
 
     EditConfigCommand(Ctl ctl) {
@@ -86,28 +120,45 @@ final class EditConfigCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        boolean edits =
+                apply != null || replace != null || !settings.isEmpty() || !parameters.isEmpty();
+        requireOneAction(edits);
         ClusterDcs target = ctl.openGroup(cluster, group);
+        ClusterAccess access = ctl.access(target);
+        if (history) {
+            console()
+                    .print(ConfigText.history(new ConfigPast(access).history(), ctl.host().zone()));
+            return Outcome.DONE;
+        }
         ConfigEdit edit = new ConfigEdit(target);
         Versioned<ConfigDocument> stored = edit.read();
         ConfigDocument before = stored.value();
-        boolean fromEditor =
-                apply == null && replace == null && settings.isEmpty() && parameters.isEmpty();
-        ConfigDocument after =
-                fromEditor
-                        ? new ConfigEditor(ctl).edit(target.name(), before)
-                        : ConfigChange.edited(
-                                before, file(replace), file(apply), settings, parameters);
+        ConfigDocument after;
+        if (undo) {
+            after = new ConfigPast(access).previous(before, steps == null ? 1 : steps);
+        } else if (edits || check) {
+            after = ConfigChange.edited(before, file(replace), file(apply), settings, parameters);
+        } else {
+            after = new ConfigEditor(ctl).edit(target.name(), before);
+        }
         ConfigChange change = new ConfigChange(before, after);
+        if (!quiet) {
+            show(change);
+        }
+        ConfigReview review = new ConfigReview(access, change);
+        if (check) {
+            ConfigCheck result = review.everywhere();
+            console().print(ConfigText.check(result, Colors.of(ctl.host())));
+            console().line("Nothing was changed");
+            return result.isAcceptable() ? Outcome.DONE : Outcome.REFUSED;
+        }
         if (change.isEmpty()) {
-            if (!quiet) {
-                console().line("Not changed");
-            }
             return Outcome.DONE;
         }
-        if (!quiet) {
-            new Pager(ctl).show(diff(change));
-        }
-        change.warnings().forEach(w -> console().printError("Warning: " + w));
+        // A script must not wait for a member that hangs.
+        ConfigCheck result = force ? review.here() : review.whereNeeded();
+        result.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
+        console().print(ConfigText.restarts(result));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
             console().line("Use --force option to apply changes");
             return Outcome.DONE;
@@ -115,11 +166,44 @@ final class EditConfigCommand extends CtlCommand {
         if (!force && !ctl.dialogue().confirm("Apply these changes?")) {
             return Outcome.DONE;
         }
-        OperationResult result = edit.write(stored, after);
-        if (!result.isSuccess()) {
-            throw new CtlError(result.message());
+        OperationResult written = edit.write(stored, after);
+        if (!written.isSuccess()) {
+            throw new CtlError(written.message());
         }
-        return report(result);
+        return report(written);
+    }
+
+    @Override
+    protected int code(Outcome outcome) {
+        return check && !outcome.isSuccess() ? 1 : super.code(outcome);
+    }
+
+    private void requireOneAction(boolean edits) {
+        if (undo && edits) {
+            throw new CtlError("--undo cannot be combined with another change");
+        }
+        if (history && (undo || edits || check)) {
+            throw new CtlError("--history cannot be combined with a change, --undo or --check");
+        }
+        if (steps != null && (!undo || steps < 1)) {
+            throw new CtlError("--steps requires --undo and a number of at least 1");
+        }
+    }
+
+    /// Only the operator's own edit is shown with its secrets.
+    private void show(ConfigChange change) {
+        if (change.isEmpty()) {
+            console().line(check ? "No change: checking the present configuration" : "Not changed");
+        } else if (undo || check) {
+            ConfigDifference.between(change.before(), change.after()).forEach(console()::line);
+        } else {
+            new Pager(ctl).show(diff(change));
+        }
+    }
+
+    private void warn(Verdict found) {
+        String about = found.about().equals(ConfigReview.DOCUMENT) ? "" : found.about() + ": ";
+        console().printError("Warning: " + about + found.says());
     }
 
     private @Nullable ConfigDocument file(@Nullable String name) {

@@ -2,7 +2,9 @@ package io.tamada.ha.model;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Parameter changes that take effect only after a PostgreSQL restart.
 ///
@@ -19,5 +21,24 @@ public record PendingRestart(Map<String, Change> reasons) {
 
     public boolean isPending() {
         return !reasons.isEmpty();
+    }
+
+    /// Whether it lowers a limit that a standby needs at least as high as its primary. The primary
+    /// must then restart before the standbys can apply it.
+    public boolean lowersSharedLimit() {
+        return reasons.keySet().stream().anyMatch(this::lowersSharedLimit);
+    }
+
+    /// Whether it has any other change, which a standby should try before the primary does.
+    public boolean beginsWithStandbys() {
+        return !reasons.keySet().stream().allMatch(this::lowersSharedLimit);
+    }
+
+    private boolean lowersSharedLimit(String name) {
+        Change change = Objects.requireNonNull(reasons.get(name));
+        long before = Values.integer(change.oldValue()).orElse(0);
+        return Values.integer(change.newValue()).orElse(before) < before
+                && Stream.of(SharedParameter.values())
+                        .anyMatch(p -> p.standbyNeedsPrimaryValue() && p.parameter().equals(name));
     }
 }

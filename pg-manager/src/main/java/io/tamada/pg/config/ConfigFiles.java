@@ -32,6 +32,7 @@ public final class ConfigFiles {
     private static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
 
     private static final Pattern ASSIGNMENT = Pattern.compile("([\\w.]+) = '(.*)'");
+    private static final Pattern INCLUDE = Pattern.compile("include '(.*)'");
     private static final Pattern ESCAPED = Pattern.compile("''|\\\\.");
 
     private final ServerSettings settings;
@@ -70,12 +71,19 @@ public final class ConfigFiles {
     public boolean writeConf(
             Parameters parameters, @Nullable RecoverySettings recovery, PgVersion version)
             throws IOException {
-        keepBase();
+        return writeConf(parameters, settings.customConf, recovery, version);
+    }
+
+    /// @param customConf the file to include; null for the base file
+    boolean writeConf(
+            Parameters parameters,
+            @Nullable String customConf,
+            @Nullable RecoverySettings recovery,
+            PgVersion version)
+            throws IOException {
+        keepBase(customConf);
         StringBuilder text = new StringBuilder(HEADER).append('\n');
-        String include =
-                settings.customConf != null
-                        ? settings.customConf
-                        : baseConf().getFileName().toString();
+        String include = customConf != null ? customConf : baseConf().getFileName().toString();
         if (!parameters.values().containsKey(RETRY_INTERVAL)) {
             line(text, RETRY_INTERVAL, "1s");
         }
@@ -166,9 +174,9 @@ public final class ConfigFiles {
     }
 
     /// Returns the file that `postgresql.conf` includes, or will once it is written; null for none.
-    @Nullable Path included() {
-        if (settings.customConf != null) {
-            return settings.configDir.resolve(settings.customConf);
+    @Nullable Path included(@Nullable String customConf) {
+        if (customConf != null) {
+            return settings.configDir.resolve(customConf);
         }
         return Stream.of(baseConf(), conf(), data.file("postgresql.conf"))
                 .filter(Files::exists)
@@ -180,15 +188,28 @@ public final class ConfigFiles {
     /// part of it, because it is kept as the base file.
     ServerConfig readConfig() {
         Map<String, String> values = new TreeMap<>();
-        lines(conf()).stream()
-                .dropWhile(line -> !areManaged() || !line.startsWith("include '"))
+        List<String> own =
+                areManaged()
+                        ? lines(conf()).stream()
+                                .dropWhile(line -> !INCLUDE.matcher(line).matches())
+                                .toList()
+                        : List.of();
+        String included =
+                own.isEmpty()
+                        ? settings.customConf
+                        : unquoted(INCLUDE.matcher(own.getFirst()).replaceFirst("$1"));
+        own.stream()
                 .map(ASSIGNMENT::matcher)
                 .filter(Matcher::matches)
                 .forEach(m -> values.put(m.group(1), unquoted(m.group(2))));
         values.keySet().removeAll(RecoverySettings.NAMES);
         values.remove("hba_file", hba().toString());
         values.remove("ident_file", ident().toString());
-        return new ServerConfig(values, ownLines(hba()), ownLines(ident()));
+        return new ServerConfig(
+                values,
+                ownLines(hba()),
+                ownLines(ident()),
+                baseConf().getFileName().toString().equals(included) ? null : included);
     }
 
     /// Returns the entries that the server would have with this configuration.
@@ -215,9 +236,9 @@ public final class ConfigFiles {
     }
 
     /// Keeps the original configuration file as the base file, which the generated file includes.
-    private void keepBase() throws IOException {
+    private void keepBase(@Nullable String customConf) throws IOException {
         Files.createDirectories(settings.configDir);
-        if (settings.customConf != null || Files.exists(baseConf())) {
+        if (customConf != null || Files.exists(baseConf())) {
             return;
         }
         if (Files.exists(conf())) {

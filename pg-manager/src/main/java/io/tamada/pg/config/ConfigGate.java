@@ -51,13 +51,13 @@ final class ConfigGate {
 
     List<Problem> problems(MemberRole role) {
         List<Problem> problems = new ArrayList<>();
-        Collection<Verdict> verdicts = verdicts();
+
         Verdict own = trials.verdict(role);
         if (own != null) {
             own.corrections().forEach(text -> problems.add(corrected(text)));
         }
         // A mistake in the settings of another role must not wait for a failover to be noticed.
-        rejections(verdicts)
+        rejections(trials.verdicts())
                 .forEach(text ->
                         problems.add(
                                 ServerAlarms.CONFIGURATION_REJECTED.problem(
@@ -79,13 +79,6 @@ final class ConfigGate {
     static Problem corrected(String text) {
         return ServerAlarms.SETTING_REJECTED.problem(
                 text, "correct it with tamadactl edit-config or in the local file");
-    }
-
-    private List<Verdict> verdicts() {
-        return Stream.of(MemberRole.PRIMARY, MemberRole.REPLICA, MemberRole.STANDBY_LEADER)
-                .map(trials::verdict)
-                .filter(Objects::nonNull)
-                .toList();
     }
 
     private static List<String> rejections(Collection<Verdict> verdicts) {
@@ -128,12 +121,17 @@ final class ConfigGate {
     }
 
     /// @param instance with the settings to check
-    ConfigurationCheck check(PostgresInstance instance, ClusterSettings cluster, MemberRole role)
+    /// @param presentObstacle why the server cannot start with its present binaries; null if it can
+    ConfigurationCheck check(
+            PostgresInstance instance,
+            ClusterSettings cluster,
+            MemberRole role,
+            @Nullable String presentObstacle)
             throws InterruptedException {
         Map<MemberRole, Verdict> all = trials.check(instance, cluster);
         Verdict own = Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
         List<String> rejected = new ArrayList<>(objections(all.values()));
-        List<String> known = new ArrayList<>(objections(verdicts()));
+        List<String> known = new ArrayList<>(objections(trials.verdicts()));
         List<String> warnings =
                 new ArrayList<>(
                         all.values().stream()
@@ -145,6 +143,11 @@ final class ConfigGate {
             String text = ServerConfig.paths(fallback.settings()) + ": " + fallback.reason();
             rejected.add(text);
             known.add(text);
+        }
+        String obstacle = instance.obstacle();
+        if (obstacle != null) {
+            rejected.add(obstacle);
+            known.addAll(Stream.ofNullable(presentObstacle).toList());
         }
         switch (own.outcome()) {
             case TrialOutcome.Passed _ -> {}

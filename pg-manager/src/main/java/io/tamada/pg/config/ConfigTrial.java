@@ -94,10 +94,9 @@ final class ConfigTrial {
                     }
                 });
         ServerConfig config = candidate.config().with(kept);
-        return new ServerConfig(
-                new ParameterTrial(instance.binaries).valid(config.parameters(), good, corrections),
-                config.hba(),
-                config.ident());
+        return config.withOnly(
+                new ParameterTrial(instance.binaries)
+                        .valid(config.parameters(), good, corrections));
     }
 
     private @Nullable String objection(ServerConfig config, ServerConfig good)

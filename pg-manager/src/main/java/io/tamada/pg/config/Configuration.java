@@ -243,7 +243,12 @@ public final class Configuration implements AutoCloseable {
         if (recovery != null) {
             removeSyncOverride(instance);
         }
-        markForReload(instance.files.writeConf(parameters, recovery, instance.version()));
+        markForReload(
+                instance.files.writeConf(
+                        parameters,
+                        plan.choice().config().customConf(),
+                        recovery,
+                        instance.version()));
         memory.files.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(instance.files.writeHba(plan.choice().config().hba(), parameters));
         markForReload(instance.files.writeIdent(plan.choice().config().ident(), parameters));
@@ -291,7 +296,7 @@ public final class Configuration implements AutoCloseable {
         recoveryProblems =
                 standby ? RecoverySettings.problems(instance.settings, cluster) : List.of();
         logNewProblems();
-        return new Plan(choice, parameters);
+        return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.version()));
     }
 
     private void logNewProblems() {
@@ -328,7 +333,11 @@ public final class Configuration implements AutoCloseable {
     /// @param candidate the server with these settings
     public ConfigurationCheck check(PostgresInstance candidate, ClusterSettings cluster)
             throws InterruptedException {
-        return gate.check(candidate, cluster, role(candidate.data.hasRecoverySignal()));
+        return gate.check(
+                candidate,
+                cluster,
+                role(candidate.data.hasRecoverySignal()),
+                current.get().obstacle());
     }
 
     /// @param hosts returns the hosts of the members, whose replication must not be locked out

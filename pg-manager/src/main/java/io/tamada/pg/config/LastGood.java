@@ -20,9 +20,8 @@ final class LastGood {
 
     private static final System.Logger LOG = System.getLogger(LastGood.class.getName());
 
-    /// An earlier value of these could acknowledge a commit that no standby has.
-    private static final Set<String> NEVER_RESTORED =
-            Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES, "synchronous_commit");
+    /// An earlier value could acknowledge a commit that no standby has.
+    private static final String NEVER_RESTORED = "synchronous_commit";
 
     /// @param accepted before the fallback was applied
     private record Installed(ServerConfig accepted, ServerConfig written) {}
@@ -139,7 +138,7 @@ final class LastGood {
 
     private static Set<String> restorable(ServerConfig config, StartRecord last) {
         Set<String> changes = new TreeSet<>(config.changesFrom(last.started()));
-        changes.removeAll(NEVER_RESTORED);
+        changes.remove(NEVER_RESTORED);
         return changes;
     }
 

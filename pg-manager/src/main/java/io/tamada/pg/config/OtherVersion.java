@@ -25,11 +25,7 @@ public final class OtherVersion {
         List<String> corrections = new ArrayList<>(wanted.problems());
         Map<String, String> valid =
                 new ParameterTrial(other.binaries).valid(wanted.values(), Map.of(), corrections);
-        ServerConfig config =
-                new ServerConfig(
-                        valid,
-                        other.settings.hba.replacing(role),
-                        other.settings.ident.replacing(role));
+        ServerConfig config = ServerConfig.of(wanted, other.settings, role).withOnly(valid);
         return new Findings(
                 corrections,
                 switch (TrialStart.run(other, config)) {

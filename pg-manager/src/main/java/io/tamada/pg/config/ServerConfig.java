@@ -4,6 +4,7 @@ import io.tamada.ha.model.MemberRole;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -13,19 +14,36 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What the user has configured for the server's files in one role. It is tried, held back and
-/// restored by setting: a parameter, [#HBA] or [#IDENT]. What the policy orders, such as the
-/// replication source and the synchronous standbys, is not part of it and is never held back.
+/// restored by setting: a parameter, [#HBA], [#IDENT] or [#CUSTOM_CONF]. What the policy orders,
+/// such as the replication source and the synchronous standbys, is not part of it and is never held
+/// back.
 ///
 /// @param hba null if the agent leaves the file as it is
 /// @param ident likewise
+/// @param customConf the file to include; null for the base file
 public record ServerConfig(
-        Map<String, String> parameters, @Nullable List<String> hba, @Nullable List<String> ident) {
+        Map<String, String> parameters,
+        @Nullable List<String> hba,
+        @Nullable List<String> ident,
+        @Nullable String customConf) {
 
     static final String HBA = "pg_hba";
     static final String IDENT = "pg_ident";
 
-    /// The member publishes these, so a server with other values would be unreachable.
-    private static final Set<String> ADDRESS = Set.of("listen_addresses", "port", "cluster_name");
+    static final String CUSTOM_CONF = "custom_conf";
+
+    private static final Set<String> OTHER_SETTINGS = Set.of(HBA, IDENT, CUSTOM_CONF);
+
+    /// The member publishes its address, so a server with an earlier one would be unreachable. The
+    /// files may show values of the others that the agent chose, not the user.
+    private static final Set<String> NEVER_HELD =
+            Set.of(
+                    "listen_addresses",
+                    "port",
+                    "cluster_name",
+                    "hot_standby",
+                    "synchronized_standby_slots",
+                    Parameters.SYNCHRONOUS_STANDBY_NAMES);
 
     public ServerConfig {
         Map<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -37,18 +55,19 @@ public record ServerConfig(
 
     static ServerConfig of(Parameters parameters, ServerSettings settings, MemberRole role) {
         return new ServerConfig(
-                parameters.values(), settings.hba.replacing(role), settings.ident.replacing(role));
+                parameters.values(),
+                settings.hba.replacing(role),
+                settings.ident.replacing(role),
+                settings.customConf);
     }
 
     /// Returns the settings that differ and may be held back, in lower case.
     Set<String> changesFrom(ServerConfig other) {
-        Set<String> names = new TreeSet<>(List.of(HBA, IDENT));
-        parameters.keySet().forEach(name -> names.add(name.toLowerCase(java.util.Locale.ROOT)));
-        other.parameters
-                .keySet()
-                .forEach(name -> names.add(name.toLowerCase(java.util.Locale.ROOT)));
-        names.removeIf(
-                name -> ADDRESS.contains(name) || Objects.equals(value(name), other.value(name)));
+        Set<String> names = new TreeSet<>(OTHER_SETTINGS);
+        parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+        other.parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+        names.removeIf(name ->
+                NEVER_HELD.contains(name) || Objects.equals(value(name), other.value(name)));
         return names;
     }
 
@@ -56,6 +75,7 @@ public record ServerConfig(
         return switch (setting) {
             case HBA -> hba;
             case IDENT -> ident;
+            case CUSTOM_CONF -> customConf;
             default -> parameters.get(setting);
         };
     }
@@ -68,16 +88,22 @@ public record ServerConfig(
         return new ServerConfig(
                 values,
                 settings.contains(HBA) ? from.hba : hba,
-                settings.contains(IDENT) ? from.ident : ident);
+                settings.contains(IDENT) ? from.ident : ident,
+                settings.contains(CUSTOM_CONF) ? from.customConf : customConf);
     }
 
     /// Returns a copy with these parameters.
     ServerConfig with(Map<String, String> changed) {
-        return with(changed.keySet(), new ServerConfig(changed, null, null));
+        return with(changed.keySet(), withOnly(changed));
+    }
+
+    /// Returns a copy with no other parameters than these.
+    ServerConfig withOnly(Map<String, String> values) {
+        return new ServerConfig(values, hba, ident, customConf);
     }
 
     static boolean isParameter(String setting) {
-        return !setting.equals(HBA) && !setting.equals(IDENT);
+        return !OTHER_SETTINGS.contains(setting);
     }
 
     /// Returns the names of settings as they are written in the agent's configuration.

@@ -92,6 +92,7 @@ record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         tree.put("parameters", config.parameters());
         tree.put(ServerConfig.HBA, config.hba());
         tree.put(ServerConfig.IDENT, config.ident());
+        tree.put(ServerConfig.CUSTOM_CONF, config.customConf());
         return tree;
     }
 
@@ -101,7 +102,10 @@ record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
                 .root()
                 .forEach((name, value) -> parameters.put(name, String.valueOf(value)));
         return new ServerConfig(
-                parameters, lines(tree.at(ServerConfig.HBA)), lines(tree.at(ServerConfig.IDENT)));
+                parameters,
+                lines(tree.at(ServerConfig.HBA)),
+                lines(tree.at(ServerConfig.IDENT)),
+                tree.at(ServerConfig.CUSTOM_CONF) instanceof String file ? file : null);
     }
 
     private static @Nullable List<String> lines(@Nullable Object value) {

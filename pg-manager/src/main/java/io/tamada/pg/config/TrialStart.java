@@ -9,6 +9,7 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -237,7 +238,7 @@ final class TrialStart {
                         ? instance.data.root() + "/" + value
                         : value);
         StringBuilder text = new StringBuilder();
-        Path base = instance.files.included();
+        Path base = instance.files.included(config.customConf());
         if (base != null) {
             text.append("include ").append(ConfigFiles.quoted(base.toString())).append('\n');
         }
@@ -306,7 +307,7 @@ final class TrialStart {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
-        } catch (IOException | java.io.UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not delete {0}: {1}",

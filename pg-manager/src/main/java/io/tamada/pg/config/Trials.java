@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.PgVersion;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -88,13 +89,13 @@ final class Trials implements AutoCloseable {
     private static Question question(PostgresInstance instance, ClusterSettings cluster)
             throws InterruptedException {
         Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
+        PgVersion version = instance.version();
         for (MemberRole role : ROLES) {
-            candidates.put(
-                    role, Candidate.of(instance.settings, cluster, instance.version(), role));
+            candidates.put(role, Candidate.of(instance.settings, cluster, version, role));
         }
         return new Question(
                 candidates,
-                instance.binaries.path("postgres") + instance.version(),
+                instance.binaries.path("postgres") + version,
                 instance.settings.trialStart);
     }
 
@@ -145,6 +146,11 @@ final class Trials implements AutoCloseable {
                                 role.isPrimary()
                                         ? MemberRole.PRIMARY
                                         : ROLES.contains(role) ? role : MemberRole.REPLICA);
+    }
+
+    /// Returns the newest verdicts for all roles.
+    synchronized List<Verdict> verdicts() {
+        return answer == null ? List.of() : List.copyOf(answer.verdicts().values());
     }
 
     /// Whether trial starts are known to work on this host.

@@ -28,6 +28,7 @@ public final class ConsoleEndpoint {
                     "api.js",
                     "charts.js",
                     "commands.js",
+                    "config-check.js",
                     "console.js",
                     "dialogs.js",
                     "format.js",

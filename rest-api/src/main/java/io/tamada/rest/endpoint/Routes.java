@@ -40,6 +40,7 @@ public final class Routes implements AutoCloseable {
 
     private final ReadEndpoints reads;
     private final Endpoint journal;
+    private final Endpoint configCheck;
     private final Trend trend;
     private final AbsentMembers absent;
     private final Operations operations;
@@ -55,9 +56,21 @@ public final class Routes implements AutoCloseable {
         operations = new Operations(node.time(), bytesMax);
         StoreCommands store = new StoreCommands(node);
         OperatorEndpoint operator = new OperatorEndpoint(node, bytesMax);
+        ConfigReviewEndpoint review = new ConfigReviewEndpoint(program, bytesMax);
+        configCheck = new Turns(1, review::check);
         healthChecks();
         status(new EventsEndpoint(node));
         configuration(new ConfigEndpoint(node, store, bytesMax));
+        change("POST", "/config-check", ConfigReviewEndpoint.checkOperation(), configCheck);
+        read(
+                "/config-history",
+                ConfigReviewEndpoint.historyOperation(),
+                new Turns(1, review::history));
+        change(
+                "POST",
+                "/config-previous",
+                ConfigReviewEndpoint.previousOperation(),
+                new Turns(1, review::previous));
         leadership(new SwitchoverEndpoint(node, store, bytesMax));
         member(operator, program);
         peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
@@ -385,9 +398,14 @@ public final class Routes implements AutoCloseable {
         Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
         Map<String, Endpoint> ordering =
                 Map.of(
-                        "restart", operator::restart,
-                        "reinitialize", operator::reinitialize,
-                        "reload", reloading(program));
+                        "restart",
+                        operator::restart,
+                        "reinitialize",
+                        operator::reinitialize,
+                        "reload",
+                        reloading(program),
+                        "config-check",
+                        configCheck);
         Map<String, Endpoint> actions = new HashMap<>();
         reading.forEach((action, endpoint) -> actions.put("GET " + action, endpoint));
         ordering.forEach((action, endpoint) -> actions.put("POST " + action, endpoint));

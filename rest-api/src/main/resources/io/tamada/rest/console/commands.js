@@ -1,6 +1,7 @@
 // The console's commands. Each asks for the same confirmation as tamadactl.
 
 import { ask, command, orNull, Refused } from "./api.js";
+import { findings } from "./config-check.js";
 import { dialog, field, input, paragraph } from "./dialogs.js";
 import { bytes } from "./format.js";
 import { make } from "./page.js";
@@ -93,16 +94,15 @@ export function commands(state, done) {
       if (before === null) return done("Could not read the configuration. Try again later.");
       const text = make("textarea", { spellcheck: "false" });
       text.value = JSON.stringify(before, null, 2);
-      let patch = {}, checked = null;
+      let patch = {}, found = [];
       const edited = await dialog("Dynamic configuration", [field("JSON", text)], "Show the change", async () => {
         patch = mergePatch(before, parsed(text.value));
         if (Object.keys(patch).length === 0) throw new Refused("Nothing was changed.");
-        checked = await ask("/config?dry_run=true", "PATCH", patch);
+        const checked = await ask("/config?dry_run=true", "PATCH", patch);
+        found = await findings(state.cluster?.members ?? [], checked.config, checked.notes);
       });
       if (!edited) return null;
-      return confirmed("Apply this change?", [
-        changes(before, patch),
-        ...checked.notes.map(note => make("p", { class: "warn" }, note))],
+      return confirmed("Apply this change?", [changes(before, patch), ...found],
       "Apply", async () => { await ask("/config", "PATCH", patch); return "The configuration was changed."; });
     },
   };

@@ -17,11 +17,6 @@ public record ConfigChange(ConfigDocument before, ConfigDocument after) {
         return before.equals(after);
     }
 
-    /// The invalid values that the edit introduces.
-    public List<String> warnings() {
-        return ConfigEdit.newProblems(before, after);
-    }
-
     /// Sets a value at a dotted path. Null deletes the key and any parents that become empty.
     ///
     /// @param assignment `a.b.c=VALUE` with a YAML value. Everything after `postgresql.parameters.`

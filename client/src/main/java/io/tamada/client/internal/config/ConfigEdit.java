@@ -2,6 +2,8 @@ package io.tamada.client.internal.config;
 
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.InvalidRequest;
 import io.tamada.ha.dcs.DcsEntry;
@@ -33,16 +35,31 @@ public record ConfigEdit(ClusterDcs dcs) {
                 .toList();
     }
 
-    public OperationResult apply(UnaryOperator<ConfigDocument> change) {
+    /// Applies a change unless it adds a problem.
+    ///
+    /// @param force whether to leave the values that are for PostgreSQL, and unknown keys,
+    ///   unchecked
+    public OperationResult apply(
+            ClusterAccess access, UnaryOperator<ConfigDocument> edit, boolean force) {
         Versioned<ConfigDocument> stored = read();
-        ConfigDocument after = change.apply(stored.value());
-        List<String> problems = newProblems(stored.value(), after);
+        ConfigChange change = new ConfigChange(stored.value(), edit.apply(stored.value()));
+        if (change.isEmpty()) {
+            return new OperationResult(Outcome.DONE, "Not changed");
+        }
+        List<String> problems = newProblems(change.before(), change.after());
+        if (problems.isEmpty() && !force) {
+            problems =
+                    new ConfigReview(access, change)
+                            .whereNeeded().findings().stream()
+                                    .filter(Verdict::isProblem)
+                                    .map(found -> found.about() + ": " + found.says())
+                                    .toList();
+        }
         if (!problems.isEmpty()) {
             throw new InvalidRequest(String.join("; ", problems));
         }
-        return after.equals(stored.value())
-                ? new OperationResult(Outcome.DONE, "Not changed")
-                : write(stored, after);
+        new ConfigPast(access).mark();
+        return write(stored, change.after());
     }
 
     public OperationResult write(Versioned<ConfigDocument> stored, ConfigDocument after) {

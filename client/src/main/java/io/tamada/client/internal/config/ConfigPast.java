@@ -1,0 +1,121 @@
+package io.tamada.client.internal.config;
+
+import io.tamada.client.ConfigRevision;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.InvalidRequest;
+import io.tamada.client.internal.MemberApi;
+import io.tamada.client.internal.RestReply;
+import io.tamada.dcs.Timestamps;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The earlier dynamic configurations, which the members remember.
+public record ConfigPast(ClusterAccess access) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /// @param revisions newest first; never empty
+    private record Recollection(MemberStatus member, List<ConfigRevision> revisions) {
+
+        Instant previousTime() {
+            return revisions.size() < 2 ? Instant.MIN : revisions.get(1).time();
+        }
+
+        List<String> lastChange() {
+            return revisions.getFirst().changes();
+        }
+    }
+
+    /// Has every member record the present configuration. Changes in quick succession would
+    /// otherwise be seen as one.
+    void mark() {
+        var _ = recollections();
+    }
+
+    /// @throws InvalidRequest if no member keeps a history
+    public List<ConfigRevision> history() {
+        return best().revisions();
+    }
+
+    /// Returns the configuration of this many changes ago. A pause is left as it is.
+    ///
+    /// @throws InvalidRequest if no member remembers it, or it would promote or demote the cluster
+    public ConfigDocument previous(ConfigDocument current, int steps) {
+        Recollection best = best();
+        RestReply reply =
+                access.api()
+                        .call(
+                                best.member(),
+                                "POST",
+                                "config-previous",
+                                Map.of("config", current.root(), "steps", steps),
+                                MemberApi.SHORT);
+        if (!(MemberReplies.json(reply) instanceof Map<?, ?> root)) {
+            throw new InvalidRequest(
+                    reply.statusOrZero() == 404
+                            ? "Cannot undo %d of the changes: the members remember %d"
+                                    .formatted(steps, best.revisions().size() - 1)
+                            : "Could not get the earlier configuration from %s: %s"
+                                    .formatted(best.member().name(), reply.details()));
+        }
+        ConfigDocument previous = ConfigDocument.of(Map.of("", root)).section("");
+        if (ClusterSettings.of(previous).isStandbyCluster()
+                != ClusterSettings.of(current).isStandbyCluster()) {
+            throw new InvalidRequest(
+                    "The earlier configuration would promote or demote the whole cluster; use promote-cluster or demote-cluster for that");
+        }
+        return previous;
+    }
+
+    /// A member that was down has missed changes, and a new one knows few. So this is the longest
+    /// history among those that have the most recent previous configuration.
+    private Recollection best() {
+        List<Recollection> all = recollections();
+        Recollection recent =
+                all.stream()
+                        .max(Comparator.comparing(Recollection::previousTime))
+                        .orElseThrow(() ->
+                                new InvalidRequest(
+                                        "No member has returned a history of the configuration; Patroni members and earlier releases keep none"));
+        return all.stream()
+                .filter(one -> one.lastChange().equals(recent.lastChange()))
+                .max(Comparator.comparing(one -> one.revisions().size()))
+                .orElse(recent);
+    }
+
+    private List<Recollection> recollections() {
+        List<Recollection> all = new ArrayList<>();
+        MemberReplies.of(
+                        access.dcs().read().members(),
+                        m -> access.api().call(m, "GET", "config-history", null, TIMEOUT))
+                .forEach((member, reply) ->
+                        all.add(new Recollection(member, revisions(MemberReplies.json(reply)))));
+        all.removeIf(one -> one.revisions().isEmpty());
+        return all;
+    }
+
+    private static List<ConfigRevision> revisions(@Nullable Object answer) {
+        List<ConfigRevision> revisions = new ArrayList<>();
+        if (answer instanceof List<?> list) {
+            for (Object item : list) {
+                if (item instanceof Map<?, ?> entry) {
+                    Timestamps.parse(String.valueOf(entry.get("time")))
+                            .ifPresent(time ->
+                                    revisions.add(
+                                            new ConfigRevision(
+                                                    time,
+                                                    MemberReplies.texts(entry.get("changes")))));
+                }
+            }
+        }
+        return revisions;
+    }
+}

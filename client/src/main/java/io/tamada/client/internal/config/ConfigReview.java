@@ -1,0 +1,144 @@
+package io.tamada.client.internal.config;
+
+import io.tamada.client.ConfigCheck;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.RollingPlan;
+import io.tamada.configuration.ConfigDifference;
+import io.tamada.configuration.DynamicReview;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a change of the dynamic configuration, here and on the members, without making it.
+///
+/// What is wrong before the change as well is only a warning, so that it does not stand in the way
+/// of other changes. If nothing changes, the present configuration is checked.
+public record ConfigReview(ClusterAccess access, ConfigChange change) {
+
+    /// The subject of a finding that is the same on all members.
+    public static final String DOCUMENT = "configuration";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private record Finding(Verdict.Level level, String text) {}
+
+    /// Asks no member.
+    public ConfigCheck here() {
+        return new ConfigCheck(changes(), ownFindings(), Map.of(), List.of());
+    }
+
+    /// Asks the members only if the change concerns PostgreSQL.
+    public ConfigCheck whereNeeded() {
+        return change.before().section("postgresql").equals(change.after().section("postgresql"))
+                ? here()
+                : everywhere();
+    }
+
+    public ConfigCheck everywhere() {
+        GroupView view = access.dcs().read();
+        Map<Finding, List<MemberStatus>> found = new LinkedHashMap<>();
+        Map<String, PendingRestart> restarts = new HashMap<>();
+        MemberReplies.of(
+                        view.members(),
+                        m ->
+                                access.api()
+                                        .call(
+                                                m,
+                                                "POST",
+                                                "config-check",
+                                                change.after().root(),
+                                                TIMEOUT))
+                .forEach((member, reply) -> {
+                    List<Finding> findings;
+                    if (MemberReplies.json(reply) instanceof Map<?, ?> answer
+                            && answer.containsKey("rejected")) {
+                        findings = findings(answer);
+                        PendingRestart restart = restart(answer.get("restart"));
+                        if (restart.isPending()) {
+                            restarts.put(member.name().value(), restart);
+                        }
+                    } else {
+                        findings =
+                                List.of(
+                                        new Finding(
+                                                Verdict.Level.WARNING,
+                                                "not checked: " + whyNot(member, reply)));
+                    }
+                    findings.forEach(
+                            f -> found.computeIfAbsent(f, _ -> new ArrayList<>()).add(member));
+                });
+        List<Verdict> verdicts = ownFindings();
+        found.forEach((f, members) ->
+                verdicts.add(new Verdict(f.level(), ClusterAccess.names(members), f.text(), "")));
+        verdicts.sort(Comparator.comparing(Verdict::level).reversed());
+        return new ConfigCheck(changes(), verdicts, restarts, RollingPlan.order(view, restarts));
+    }
+
+    private List<String> changes() {
+        return ConfigDifference.between(change.before(), change.after());
+    }
+
+    private List<Verdict> ownFindings() {
+        DynamicReview review =
+                DynamicReview.ofChange(
+                        change.isEmpty() ? ConfigDocument.EMPTY : change.before(), change.after());
+        List<Verdict> verdicts = new ArrayList<>();
+        review.problems().forEach(text -> verdicts.add(Verdict.problem(DOCUMENT, text, "")));
+        review.notes().forEach(text -> verdicts.add(Verdict.warning(DOCUMENT, text, "")));
+        return verdicts;
+    }
+
+    private List<Finding> findings(Map<?, ?> answer) {
+        List<String> known =
+                change.isEmpty() ? List.of() : MemberReplies.texts(answer.get("already_rejected"));
+        List<Finding> findings = new ArrayList<>();
+        for (String text : MemberReplies.texts(answer.get("rejected"))) {
+            findings.add(
+                    known.contains(text)
+                            ? new Finding(
+                                    Verdict.Level.WARNING, text + " (not caused by this change)")
+                            : new Finding(Verdict.Level.PROBLEM, text));
+        }
+        MemberReplies.texts(answer.get("warnings"))
+                .forEach(text -> findings.add(new Finding(Verdict.Level.WARNING, text)));
+        return findings.isEmpty()
+                ? List.of(new Finding(Verdict.Level.OK, "no objection"))
+                : findings;
+    }
+
+    private static String whyNot(MemberStatus member, RestReply reply) {
+        if (member.software() == null) {
+            return "Patroni cannot try a configuration, and does not keep a bad one out";
+        }
+        return List.of(404, 405, 501).contains(reply.statusOrZero())
+                ? member.software() + " cannot try a configuration"
+                : reply.details();
+    }
+
+    private static PendingRestart restart(@Nullable Object reasons) {
+        Map<String, PendingRestart.Change> changes = new HashMap<>();
+        if (reasons instanceof Map<?, ?> all) {
+            all.forEach((name, value) -> {
+                if (value instanceof Map<?, ?> values) {
+                    changes.put(
+                            String.valueOf(name),
+                            new PendingRestart.Change(
+                                    String.valueOf(values.get("old_value")),
+                                    String.valueOf(values.get("new_value"))));
+                }
+            });
+        }
+        return new PendingRestart(changes);
+    }
+}

@@ -1,0 +1,50 @@
+package io.tamada.client.internal.config;
+
+import io.tamada.client.internal.RestReply;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.MemberStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends one request to all members at once, and reads their JSON answers.
+final class MemberReplies {
+
+    private MemberReplies() {}
+
+    /// @param request must have a timeout
+    static Map<MemberStatus, RestReply> of(
+            List<MemberStatus> members, Function<MemberStatus, RestReply> request) {
+        Map<MemberStatus, CompletableFuture<RestReply>> asked = new LinkedHashMap<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            members.forEach(m ->
+                    asked.put(m, CompletableFuture.supplyAsync(() -> request.apply(m), threads)));
+        }
+        Map<MemberStatus, RestReply> replies = new LinkedHashMap<>();
+        asked.forEach((member, reply) -> replies.put(member, reply.join()));
+        return replies;
+    }
+
+    /// Returns null unless the member has answered with success and JSON.
+    static @Nullable Object json(RestReply reply) {
+        try {
+            return reply instanceof RestReply.Answered(int status, String body) && status == 200
+                    ? Json.parse(body)
+                    : null;
+        } catch (JsonException e) {
+            return null;
+        }
+    }
+
+    static List<String> texts(@Nullable Object list) {
+        return list instanceof List<?> items
+                ? items.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+}

@@ -1,0 +1,57 @@
+package io.tamada.configuration;
+
+import io.tamada.configuration.Finding.Severity;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// What is wrong with a dynamic configuration, as far as that can be told without PostgreSQL. Each
+/// message begins with the setting's name.
+///
+/// @param problems invalid values, and keys that look like a misspelled setting
+/// @param notes other unknown keys, and values that are adjusted or have no effect
+public record DynamicReview(List<String> problems, List<String> notes) {
+
+    private static final Catalogue CATALOGUE = new Catalogue(Map.of());
+    private static final String PREFIX = String.join(".", Catalogue.FIRST_DYNAMIC) + ".";
+
+    public DynamicReview {
+        problems = List.copyOf(problems);
+        notes = List.copyOf(notes);
+    }
+
+    /// Returns what is wrong with `after` but not with `before`.
+    public static DynamicReview ofChange(ConfigDocument before, ConfigDocument after) {
+        DynamicReview known = of(before);
+        DynamicReview all = of(after);
+        return new DynamicReview(
+                all.problems.stream().filter(text -> !known.problems.contains(text)).toList(),
+                all.notes.stream().filter(text -> !known.notes.contains(text)).toList());
+    }
+
+    public static DynamicReview of(ConfigDocument document) {
+        List<String> problems = new ArrayList<>(ClusterSettings.mistakes(document));
+        List<String> notes = new ArrayList<>(ClusterSettings.of(document).problems());
+        notes.removeAll(problems);
+        Interpreter.Report report =
+                (severity, path, text) ->
+                        (severity == Severity.NOTICE ? notes : problems)
+                                .add((String.join(".", path) + ": " + text).replace(PREFIX, ""));
+        var _ = Interpreter.dynamic(CATALOGUE, document, report);
+        // The validator knows the dynamic configuration by its place in the local file.
+        ConfigDocument placed =
+                ConfigDocument.of(Map.of("bootstrap", Map.of("dcs", document.root())));
+        Findings keys = new Findings();
+        new Validator(
+                        CATALOGUE,
+                        new PlacedDocument(Place.of("the dynamic configuration"), placed, Map.of()),
+                        keys)
+                .checkDynamic();
+        keys.all()
+                .forEach(
+                        found -> report.add(found.severity(), List.of(found.path()), found.text()));
+        return new DynamicReview(problems, notes);
+    }
+}

@@ -1,0 +1,86 @@
+package io.tamada.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.ConfigDocument;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What is said of a change of the dynamic configuration before any member has seen it.
+class DynamicReviewTest {
+
+    private static ConfigDocument yaml(String text) {
+        return YamlReader.mapping("test", text, new Findings()).document();
+    }
+
+    @Test
+    void typosAndInvalidValuesAreProblemsAndOtherKeysAreNotes() {
+        DynamicReview review =
+                DynamicReview.of(
+                        yaml(
+                                "{synchronus_mode: true, ttl: soon, my_tool: 1, postgresql: {use_pg_rewnid: true, listen: x, parameters: {max_connections: many, anything: 1}}}"));
+
+        assertThat(review.problems())
+                .hasSize(4)
+                .contains(
+                        "synchronus_mode: unknown key; did you mean 'synchronous_mode'?",
+                        "postgresql.use_pg_rewnid: unknown key; did you mean 'use_pg_rewind'?")
+                .anyMatch(text -> text.startsWith("ttl: "))
+                .anyMatch(text -> text.startsWith("postgresql.parameters.max_connections: 'many'"));
+        assertThat(review.notes())
+                .containsExactlyInAnyOrder(
+                        "my_tool: unknown key, ignored",
+                        "postgresql.listen: has no effect here; move it to each member's local configuration: postgresql.listen");
+    }
+
+    @Test
+    void aUsualConfigurationAndAnOldMistakeGiveNoFinding() {
+        ConfigDocument usual =
+                yaml(
+                        """
+                        ttl: 30
+                        pause: true
+                        slots: {a: {type: logical, database: d, plugin: p}}
+                        ignore_slots: [{name: b}]
+                        standby_cluster: {host: h, port: 5432, create_replica_methods: [wal_g]}
+                        postgresql:
+                          use_slots: true
+                          pg_hba: [host all all all md5]
+                          recovery_conf: {restore_command: x}
+                          parameters: {wal_level: logical, hot_standby: "on", wal_keep_size: 1GB}
+                          parameters_primary: {work_mem: 1MB}
+                          wal_g: {command: x}
+                        """);
+        DynamicReview nothing = new DynamicReview(List.of(), List.of());
+
+        assertThat(DynamicReview.of(usual)).isEqualTo(nothing);
+        assertThat(DynamicReview.ofChange(yaml("loop_wiat: 1"), yaml("{loop_wiat: 1, ttl: 40}")))
+                .isEqualTo(nothing);
+    }
+
+    @Test
+    void aDifferenceShowsNoSecret() {
+        ConfigDocument before = yaml("{ttl: 30, postgresql: {pg_hba: [a, b], pg_ident: [a, b]}}");
+        ConfigDocument after =
+                yaml(
+                        """
+                        tool: {api_token: hidden}
+                        postgresql:
+                          pg_ident: [b, a]
+                          pg_hba: [a, host all all all ldap ldapbindpasswd="hidden too" ldapport=1]
+                          parameters:
+                            password_encryption: md5
+                            archive_command: AWS_SECRET_ACCESS_KEY=hidden push --password hidden s3://me:hidden@host/x
+                        """);
+
+        assertThat(ConfigDifference.between(before, after))
+                .containsExactly(
+                        "postgresql.parameters.archive_command: (not set) -> AWS_SECRET_ACCESS_KEY=****** push --password ****** s3://me:******@host/x",
+                        "postgresql.parameters.password_encryption: (not set) -> md5",
+                        "postgresql.pg_hba: - b",
+                        "postgresql.pg_hba: + host all all all ldap ldapbindpasswd=****** ldapport=1",
+                        "postgresql.pg_ident: reordered",
+                        "tool.api_token: (not set) -> ******",
+                        "ttl: 30 -> (not set)");
+    }
+}

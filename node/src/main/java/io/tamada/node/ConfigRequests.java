@@ -1,0 +1,90 @@
+package io.tamada.node;
+
+import io.tamada.configuration.DynamicReview;
+import io.tamada.ha.HaNode;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.PostgresManager;
+import io.tamada.rest.ConfigService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
+record ConfigRequests(HaNode node, LiveSettings live, PostgresManager postgres, DynamicCache cache)
+        implements ConfigService {
+
+    private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
+
+    ConfigRequests {
+        postgres.useMembers(() -> connUrls(node.status().view()));
+    }
+
+    private static List<String> connUrls(@Nullable ClusterView view) {
+        return view == null
+                ? List.of()
+                : view.members().values().stream()
+                        .map(MemberStatus::connUrl)
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
+
+    @Override
+    public Check check(ConfigDocument candidate) throws InterruptedException {
+        // The candidate may be stored next, so the present configuration must be in the history.
+        var _ = currentHistory();
+        DynamicReview review =
+                DynamicReview.ofChange(node.status().settings().document(), candidate);
+        ConfigurationCheck own = ownCheck(ClusterSettings.of(candidate));
+        return new Check(
+                review.problems(),
+                review.notes(),
+                own.rejected(),
+                own.alreadyRejected(),
+                own.warnings(),
+                own.restart());
+    }
+
+    private ConfigurationCheck ownCheck(ClusterSettings cluster) throws InterruptedException {
+        try {
+            return postgres.check(live.candidate(cluster), cluster);
+        } catch (IllegalArgumentException e) {
+            return new ConfigurationCheck(
+                    List.of(e.getMessage() + "; the whole postgresql section would be ignored"),
+                    List.of(),
+                    List.of(),
+                    PendingRestart.NONE);
+        }
+    }
+
+    @Override
+    public List<Change> history() throws InterruptedException {
+        return currentHistory().changes();
+    }
+
+    private ConfigHistory currentHistory() throws InterruptedException {
+        var _ = node.clusterStatus(VIEW_WAIT);
+        return cache.history(node);
+    }
+
+    @Override
+    public Optional<ConfigDocument> previous(ConfigDocument current, int steps) {
+        return cache.history(node).previous(current, steps);
+    }
+
+    /// Waits until the status shows the result of a reload, including that of its trial.
+    void awaitReload(Duration atMost) throws InterruptedException {
+        Deadline by = Deadline.after(node.time(), atMost);
+        var _ = node.freshStatus(atMost);
+        if (postgres.awaitConfigured(by)) {
+            var _ = node.freshStatus(by.remaining());
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.rest.ConfigService;
+import io.tamada.rest.HostProgram;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Checks a dynamic configuration on this member, and serves the earlier ones.
+record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
+
+    private static final String NO_SERVICE =
+            "The application that hosts this member does not support this request.";
+
+    static Operation checkOperation() {
+        return Operation.of(
+                        "Tries a dynamic configuration with this member's PostgreSQL, without changing anything.")
+                .body("The complete configuration.")
+                .answers(
+                        200,
+                        "The lists `problems` and `notes` (the same on all members), `rejected`, `already_rejected` and `warnings`, the parameters that need a `restart`, and the `restart_order`.")
+                .answers(400, "The body is not a JSON object.")
+                .answers(501, NO_SERVICE)
+                .answers(503, "Another check is running.");
+    }
+
+    static Operation historyOperation() {
+        return Operation.of(
+                        "Returns the last changes of the dynamic configuration that this member has seen.")
+                .answers(200, "A list of `time` and `changes`, newest first. Secrets are masked.")
+                .answers(501, NO_SERVICE);
+    }
+
+    static Operation previousOperation() {
+        return Operation.of("Returns an earlier dynamic configuration, without changing anything.")
+                .body(
+                        "`config`, the current configuration, and optionally `steps`, the number of changes to go back (default 1).")
+                .answers(200, "The configuration, with the current value of `pause`.")
+                .answers(400, "A field is missing or invalid.")
+                .answers(404, "This member does not remember it.");
+    }
+
+    Response check(Request request) throws InterruptedException {
+        ConfigService service = program.configService().orElse(null);
+        return switch (Bodies.optional(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body) ->
+                    service == null
+                            ? Response.text(501, NO_SERVICE)
+                            : Response.json(200, document(service.check(ConfigDocument.of(body))));
+        };
+    }
+
+    private static Map<String, Object> document(ConfigService.Check check) {
+        Map<String, Object> restart = new TreeMap<>();
+        check.restart()
+                .reasons()
+                .forEach((name, change) ->
+                        restart.put(
+                                name,
+                                new TreeMap<>(
+                                        Map.of(
+                                                "old_value",
+                                                change.oldValue(),
+                                                "new_value",
+                                                change.newValue()))));
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("problems", check.problems());
+        document.put("notes", check.notes());
+        document.put("rejected", check.rejected());
+        document.put("already_rejected", check.alreadyRejected());
+        document.put("warnings", check.warnings());
+        document.put("restart", restart);
+        document.put("restart_order", order(check.restart()));
+        return document;
+    }
+
+    private static List<String> order(PendingRestart restart) {
+        List<String> order = new ArrayList<>();
+        if (restart.beginsWithStandbys()) {
+            order.add("standbys");
+        }
+        if (restart.isPending()) {
+            order.add("primary");
+        }
+        if (restart.lowersSharedLimit()) {
+            order.add("standbys");
+        }
+        return order;
+    }
+
+    Response history(Request request) throws InterruptedException {
+        ConfigService service = program.configService().orElse(null);
+        return service == null
+                ? Response.text(501, NO_SERVICE)
+                : Response.json(
+                        200,
+                        service.history().stream()
+                                .map(change ->
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "time",
+                                                        change.time().toString(),
+                                                        "changes",
+                                                        change.changes())))
+                                .toList());
+    }
+
+    Response previous(Request request) {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var fields) -> {
+                ConfigDocument body = ConfigDocument.of(fields);
+                Object given = body.at("steps");
+                long steps = given == null ? 1 : given instanceof Long number ? number : 0;
+                if (!(body.at("config") instanceof Map) || steps < 1) {
+                    yield Response.text(
+                            400, "config must be an object, and steps a positive integer");
+                }
+                yield program.configService()
+                        .flatMap(service ->
+                                service.previous(
+                                        body.section("config"),
+                                        Math.clamp(steps, 1, Integer.MAX_VALUE)))
+                        .map(previous -> Response.json(200, previous.root()))
+                        .orElseGet(() ->
+                                Response.text(
+                                        404, "This member does not remember that configuration"));
+            }
+        };
+    }
+}
