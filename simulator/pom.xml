@@ -33,5 +33,9 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-pg-manager</artifactId>
+    </dependency>
   </dependencies>
 </project>

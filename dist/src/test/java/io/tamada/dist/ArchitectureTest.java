@@ -68,7 +68,8 @@ class ArchitectureTest {
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
                     Map.entry("harness", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
-                    Map.entry("simulator", Set.of("ha-core", "dcs-support", "testkit")),
+                    Map.entry(
+                            "simulator", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
                     Map.entry(
                             "testkit-cluster",
                             Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "node")),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.rewind.WalComparison;
 import io.tamada.pg.server.BranchStart;
 import io.tamada.pg.storage.DataDirectory;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ final class DivergenceCheckTest {
     @Test
     void twoTimelinesOfOneNumberThatBeganElsewhereAreToldApart() {
         assertThat(
-                        DivergenceCheck.otherBranch(
+                        WalComparison.otherBranch(
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/5000000\ty\n"),
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/4000000\ty\n")))
                 .contains("timeline 2 ended at 0/5000000", "0/4000000");
@@ -23,7 +23,7 @@ final class DivergenceCheckTest {
     @Test
     void aShorterHistoryIsHowALongerOneBegan() {
         assertThat(
-                        DivergenceCheck.otherBranch(
+                        WalComparison.otherBranch(
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n"),
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/4000000\ty\n")))
                 .isNull();
@@ -31,9 +31,7 @@ final class DivergenceCheckTest {
 
     @Test
     void aMissingHistoryTellsNothing() {
-        assertThat(
-                        DivergenceCheck.otherBranch(
-                                null, DataDirectory.parseHistory("1\t0/3000000\tx\n")))
+        assertThat(WalComparison.otherBranch(null, DataDirectory.parseHistory("1\t0/3000000\tx\n")))
                 .isNull();
     }
 

@@ -17,7 +17,7 @@ import io.tamada.pg.config.SettingsTree;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.rewind.CrashRecovery;
-import io.tamada.pg.rewind.DivergenceCheck;
+import io.tamada.pg.rewind.WalComparison;
 import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.PostmasterFile;
 import io.tamada.pg.sql.ServerAddress;
@@ -85,7 +85,7 @@ class ParsingTest {
         assertThat(control.minRecoveryEnd()).isEqualTo(Lsn.parse("0/3000148"));
         assertThat(control.rewindable()).isTrue();
         assertThat(values).containsEntry("max_connections setting", "100");
-        DivergenceCheck.Local local = Objects.requireNonNull(DivergenceCheck.ofControl(control));
+        WalComparison.Local local = Objects.requireNonNull(WalComparison.Local.of(control));
         assertThat(local.inRecovery()).isTrue();
         assertThat(local.timeline()).isEqualTo(Timeline.of(2));
         assertThat(ControlFile.control(Map.of())).isNull();

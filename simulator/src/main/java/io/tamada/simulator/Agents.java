@@ -141,14 +141,19 @@ final class Agents implements Supervisor {
                 .time(time)
                 .threads(process)
                 .mailboxes(() -> new SimMailbox(world.scheduler(), machine.clock()))
-                .policy(
-                        told(machine, variant.policy())
-                                .andThen(step -> {
-                                    listener.accept(machine, step.decision());
-                                    return step;
-                                }))
+                .policy(observed(machine, told(machine, variant.policy())))
                 .config(setup.config())
                 .build();
+    }
+
+    private Function<Observation, Step> observed(
+            Machine machine, Function<Observation, Step> policy) {
+        return seen -> {
+            Step step = policy.apply(seen);
+            world.decided(machine, seen, step.decision());
+            listener.accept(machine, step.decision());
+            return step;
+        };
     }
 
     /// Traces each decision that differs from the previous one.

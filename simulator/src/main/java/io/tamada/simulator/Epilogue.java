@@ -58,6 +58,7 @@ final class Epilogue {
                 this::wakeTheAgentBeforeItsServer,
                 this::holdUpTheWinner,
                 this::loseTheLeaderKey,
+                this::repairByHandDuringAPause,
                 this::oneOperatorError,
                 this::loseTwoLeadersInARow);
     }
@@ -199,6 +200,28 @@ final class Epilogue {
         }
         clients.pauseBetweenWrites(pause);
         pass(4 * ttl);
+    }
+
+    /// An operator pauses the cluster because a standby does not stream, and stops that server.
+    /// Other faults may follow during the pause.
+    private void repairByHandDuringAPause() {
+        Machine standby = random().nextInt(3) == 0 ? await(m -> m.postgres().isStreaming()) : null;
+        if (standby != null) {
+            long paused = random().nextLong(30 * SECOND);
+            begin(new Fault.StopStreaming(standby.name()), 0, paused + 3 * ttl);
+            begin(new Fault.Pause(), paused, 3 * ttl);
+            begin(new Fault.CrashPostgres(standby.name()), paused + ttl / 2, 0);
+            String other = members.get(random().nextInt(members.size()));
+            Fault next =
+                    switch (random().nextInt(4)) {
+                        case 0 -> new Fault.Switchover(other);
+                        case 1 -> new Fault.Reinitialize(other);
+                        case 2 -> new Fault.SmartShutdown(other);
+                        default -> new Fault.CrashPostgres(other);
+                    };
+            begin(next, paused + ttl, 0);
+            pass(paused + 3 * ttl + SECOND);
+        }
     }
 
     /// Injects only one error per cluster, to keep the run short.

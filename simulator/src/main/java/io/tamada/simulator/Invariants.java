@@ -11,7 +11,9 @@ import io.tamada.simulator.invariant.NofailoverHonoured;
 import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
 import io.tamada.simulator.invariant.OneBootstrap;
 import io.tamada.simulator.invariant.OneWritablePrimary;
+import io.tamada.simulator.invariant.PauseIsHonored;
 import io.tamada.simulator.invariant.ServingPrimaryStays;
+import io.tamada.simulator.invariant.StandbyClusterIsReadOnly;
 import io.tamada.simulator.invariant.SwitchoverLosesNothing;
 import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.TimelineUnique;
@@ -40,6 +42,8 @@ final class Invariants {
                         new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
+                        new PauseIsHonored(judgement),
+                        new StandbyClusterIsReadOnly(judgement),
                         new NofailoverHonoured(judgement, setup::tagsOf),
                         new NothingDeletedWithoutReason(judgement, setup.divergedMayGo()))
                 .forEach(world::observe);

@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -18,6 +19,7 @@ import io.tamada.ha.policy.FailsafePromise;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.Divergence;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +49,12 @@ final class Lies {
         return view == null
                 ? o
                 : store(o, new StoreAnswer.Seen(change.apply(view.toBuilder()).build()));
+    }
+
+    /// Hides a setting of the dynamic configuration.
+    static Observation without(Observation o, String setting) {
+        ConfigDocument removal = ConfigDocument.of(Collections.singletonMap(setting, null));
+        return settings(o, ClusterSettings.of(o.settings().document().patched(removal)));
     }
 
     static Observation sync(Observation o, UnaryOperator<SyncState> change) {

@@ -63,17 +63,26 @@ final class Liveness {
     boolean isWell() {
         help();
         return hasLeader()
-                && world.scheduler().nowNanos() - clients.lastAcknowledgedNanos() < 3 * SECOND
-                && clients.lastAcknowledgedNanos() > since
+                && (followsSource() || isWrittenTo())
                 && world.machinesInService().stream()
                         .allMatch(m -> m.postgres().isWritable() || m.postgres().isStreaming())
                 && isSynchronousAgain();
     }
 
+    private boolean isWrittenTo() {
+        return world.scheduler().nowNanos() - clients.lastAcknowledgedNanos() < 3 * SECOND
+                && clients.lastAcknowledgedNanos() > since;
+    }
+
+    private boolean followsSource() {
+        return world.source().server() != null;
+    }
+
     /// Whether there is a synchronous standby, if one is configured and available.
     boolean isSynchronousAgain() {
         ClusterView view = judgement.view();
-        return !Judgement.settings(view).replication().isSynchronous()
+        return followsSource()
+                || !Judgement.settings(view).replication().isSynchronous()
                 || !view.sync().value().standbys().isEmpty()
                 || world.machines().stream()
                         .noneMatch(m ->
@@ -119,11 +128,13 @@ final class Liveness {
         }
         Machine leader = leader();
         if (leader != null) {
+            PostgresServer truth =
+                    Objects.requireNonNullElse(world.source().server(), leader.postgres());
             for (Machine m : world.machines()) {
                 Long before = helped.get(m);
                 if ((before == null || now - before >= HELP_AGAIN)
                         && !m.postgres().isStreaming()
-                        && needsHelp(m.postgres(), leader.postgres())) {
+                        && needsHelp(m.postgres(), truth)) {
                     helped.put(m, now);
                     operators.reinitialize(m);
                 }
@@ -164,10 +175,21 @@ final class Liveness {
                                 && leaders.stream().anyMatch(b -> b.timeline() == own.timeline()));
     }
 
+    /// The holder of the lease, if it accepts writes or streams from the source of a standby
+    /// cluster.
     @Nullable Machine leader() {
+        Machine machine = leaseHolder();
+        return machine != null
+                        && (followsSource()
+                                ? machine.postgres().streamsFrom(world.source().server())
+                                : machine.postgres().isWritable())
+                ? machine
+                : null;
+    }
+
+    @Nullable Machine leaseHolder() {
         String leader = world.store().value("leader");
-        Machine machine = leader == null ? null : world.machine(leader);
-        return machine != null && machine.postgres().isWritable() ? machine : null;
+        return leader == null ? null : world.machine(leader);
     }
 
     /// The name of the violated invariant, for a cluster that has not recovered.

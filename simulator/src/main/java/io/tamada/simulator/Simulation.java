@@ -9,6 +9,7 @@ import io.tamada.simulator.fault.Operators;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.world.Clients;
 import io.tamada.simulator.world.Machine;
+import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.World;
 import java.util.List;
@@ -30,6 +31,9 @@ public final class Simulation {
     /// The time allowed for recovery after all faults are healed, plus a multiple of `ttl`.
     private static final long RECOVERY_SECONDS = 180;
 
+    /// One in this many clusters is created as a standby cluster, and one more is demoted.
+    private static final int STANDBY_ONE_IN = 10;
+
     /// A strong reference, so that the logger stays disabled. The trace shows the engines'
     /// decisions.
     private static final Logger ENGINE_LOG = silenced();
@@ -47,6 +51,7 @@ public final class Simulation {
     private final Liveness liveness;
     private final Epilogue epilogue;
     private final TransitionFaults transitions;
+    private final StandbyPeriod standby;
 
     /// @param members the number of members; 0 lets the seed choose
     public Simulation(long seed, int members, double hours, Variant variant, Story story) {
@@ -58,7 +63,9 @@ public final class Simulation {
     public Simulation(long seed, Wishes wishes, double hours, Variant variant, Story story) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 1);
-        this.setup = ClusterSetup.draw(random, wishes);
+        this.setup =
+                ClusterSetup.draw(
+                        random, seed % STANDBY_ONE_IN == 0 ? wishes.asStandbyCluster() : wishes);
         this.lengthNanos = (long) ((hours == 0 ? setup.hours() : hours) * HOUR);
         this.scheduler = new BatonScheduler(random.nextLong());
         this.world = new World(scheduler, setup.guarded(), story);
@@ -72,6 +79,7 @@ public final class Simulation {
         this.liveness = new Liveness(world, clients, judgement, operators, setup);
         this.epilogue = new Epilogue(world, judgement, faults, clients, PAUSE, setup);
         this.transitions = new TransitionFaults(world, faults, setup);
+        this.standby = new StandbyPeriod(world, judgement, faults, setup);
         agents.onDecision(transitions::decided);
     }
 
@@ -114,6 +122,9 @@ public final class Simulation {
     }
 
     private void live() {
+        if (setup.config().at("standby_cluster") != null) {
+            world.source().create();
+        }
         world.machines().stream().skip(founders()).forEach(Machine::takeOutOfService);
         world.machines().forEach(agents::start);
         if (members().size() > 1 && scheduler.random().nextInt(4) == 0) {
@@ -128,9 +139,15 @@ public final class Simulation {
         if (!recovered()) {
             return;
         }
-        while (scheduler.nowNanos() < lengthNanos) {
+        boolean demotes = seed % STANDBY_ONE_IN == STANDBY_ONE_IN / 2;
+        while (scheduler.nowNanos() < lengthNanos || standby.isOn()) {
             Machine leader = liveness.leader();
-            if (leader != null && scheduler.random().nextInt(3) == 0) {
+            if (standby.isOn() && scheduler.nowNanos() > lengthNanos / 4 * 3) {
+                promoteCluster();
+            } else if (demotes && scheduler.nowNanos() > lengthNanos / 4) {
+                demotes = false;
+                demoteCluster();
+            } else if (leader != null && !standby.isOn() && scheduler.random().nextInt(3) == 0) {
                 transition(leader);
             } else {
                 episode();
@@ -148,6 +165,51 @@ public final class Simulation {
                 return;
             }
         }
+    }
+
+    /// Waits until the faults of earlier episodes have begun and ended, before a planned operation.
+    private boolean settle() {
+        pass(120 + 10L * setup.ttlSeconds());
+        faults.heal();
+        return recovered();
+    }
+
+    private void demoteCluster() {
+        Machine primary = settle() ? liveness.leader() : null;
+        if (primary == null) {
+            return;
+        }
+        operators.followSource(true);
+        if (until(
+                RECOVERY_SECONDS,
+                () -> primary.postgres().phase() == PostgresServer.Phase.STANDBY)) {
+            standby.handOver(primary);
+        } else {
+            judgement.violated("ClusterChangesRole", "not demoted: " + liveness.whatIsMissing());
+        }
+    }
+
+    /// The source is shut down first, so the promoted cluster must have all of its WAL.
+    private void promoteCluster() {
+        if (!settle()) {
+            return;
+        }
+        world.source().stop();
+        pass(setup.ttlSeconds() + 10);
+        operators.followSource(false);
+        BooleanSupplier promoted =
+                () -> {
+                    Machine leader = liveness.leaseHolder();
+                    return standby.hasCaughtUp(leader)
+                            && leader != null
+                            && leader.postgres().isWritable();
+                };
+        if (!until(RECOVERY_SECONDS, promoted)) {
+            judgement.violated(
+                    "ClusterChangesRole",
+                    "not promoted with all WAL of the source: " + liveness.whatIsMissing());
+        }
+        world.source().remove();
     }
 
     /// The number of initial members. One cluster in three grows later. Strict synchronous mode
@@ -171,6 +233,9 @@ public final class Simulation {
         FaultPlan.Scope scope =
                 new FaultPlan.Scope(setup.guarded(), setup.operators(), setup.ttlSeconds());
         faults.schedule(FaultPlan.draw(members(), scope, seconds, random));
+        if (standby.isOn()) {
+            standby.disturb(seconds);
+        }
         for (Machine machine : world.machines()) {
             if (!machine.isInService() && random.nextBoolean()) {
                 Fault joins = new Fault.AddMember(machine.name());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Engines that stop a healthy server or wait forever.
+/// Engines that act when they should wait, or wait forever.
 final class WaitingMutants {
 
     private WaitingMutants() {}
@@ -35,6 +35,17 @@ final class WaitingMutants {
                         health ->
                                 new ServerHealth(
                                         health.connections(), health.progress(), null, true)),
+                PolicyMutant.seeing(
+                        "pause-ignored-by-stopped-standby",
+                        "a stopped standby is started during a pause",
+                        o -> o.postgres().isUp() ? o : Lies.without(o, "pause")),
+                PolicyMutant.seeing(
+                        "standby-cluster-forgotten",
+                        "a new standby leader is promoted",
+                        o ->
+                                o.lease() != null && o.memory().election().sinceNanos() != null
+                                        ? Lies.without(o, "standby_cluster")
+                                        : o),
                 PolicyMutant.holding(
                         "smart-shutdown-waited-for",
                         "a shutdown started outside the agent is ignored",

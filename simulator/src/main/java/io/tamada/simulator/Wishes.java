@@ -1,5 +1,6 @@
 package io.tamada.simulator;
 
+import io.tamada.simulator.world.SourceCluster;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,6 +17,13 @@ public record Wishes(int members, Map<String, Object> settings) {
     /// Fixes only the number of members.
     public static Wishes members(int count) {
         return new Wishes(count, Map.of());
+    }
+
+    /// Adds the setting that makes it a standby cluster.
+    Wishes asStandbyCluster() {
+        Map<String, Object> all = new TreeMap<>(settings);
+        all.put("standby_cluster", SourceCluster.SETTING);
+        return new Wishes(members, all);
     }
 
     /// The equivalent command-line options.

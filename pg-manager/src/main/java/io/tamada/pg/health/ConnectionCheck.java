@@ -112,12 +112,18 @@ final class ConnectionCheck {
                             new Activity(processes, time.nanos()),
                             Usage.switches(server));
             lastFailure = now;
-            Cause cause = cause(instance, server, e, before, now);
+            Usage usage = Usage.of(server);
+            FailedConnection failure =
+                    new FailedConnection(
+                            ending(e),
+                            usage.isStopped(),
+                            before == null ? null : since(before, now, usage));
+            Cause cause = failure.cause(failure.needsTcpAttempt() && answersOverTcp(instance));
             if (cause != null) {
                 found =
                         new Finding(
                                 cause,
-                                Usage.of(server).isStopped()
+                                usage.isStopped()
                                         ? "the postmaster has been stopped by a signal"
                                         : Sql.problem(e),
                                 before == null ? begun : before.attemptNanos());
@@ -146,54 +152,22 @@ final class ConnectionCheck {
         changes.notifyListeners();
     }
 
-    /// Attributes a failure to the server only on positive evidence.
-    ///
-    /// @return null if another attempt is needed to decide
-    private static @Nullable Cause cause(
-            PostgresInstance instance,
-            OsProcess server,
-            SQLException e,
-            @Nullable Sample before,
-            Sample now) {
-        String state = String.valueOf(e.getSQLState());
-        if (Sql.isStarting(e)) {
-            return null;
-        }
-        if (Sql.isFull(e)) {
-            return Cause.NO_FREE_CONNECTION;
-        }
-        if (state.startsWith("53") || String.valueOf(e.getMessage()).contains("could not fork")) {
-            return Cause.OVERLOADED;
-        }
-        // System, configuration file and internal errors affect every login.
-        boolean broken = state.startsWith("58") || state.startsWith("F0") || state.startsWith("XX");
-        if (!broken && !isUnanswered(e)) {
-            return Cause.LOGIN_REFUSED;
-        }
-        Usage usage = Usage.of(server);
-        if (usage.isStopped()) {
-            return Cause.NOT_ACCEPTING;
-        }
-        if (before == null) {
-            return null;
-        }
-        boolean alive =
-                usage.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches();
-        if (!broken && alive && now.activity().workedSince(before.activity())) {
-            return Cause.OVERLOADED;
-        }
-        boolean othersConnect =
+    private static FailedConnection.Ending ending(SQLException e) {
+        FailedConnection.Ending ending =
+                FailedConnection.Ending.of(String.valueOf(e.getSQLState()));
+        return ending == FailedConnection.Ending.REJECTED && isUnanswered(e)
+                ? FailedConnection.Ending.UNANSWERED
+                : ending;
+    }
+
+    private static FailedConnection.Since since(Sample before, Sample now, Usage postmaster) {
+        return new FailedConnection.Since(
+                postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
+                now.activity().workedSince(before.activity()),
                 now.processes().stream()
                         .anyMatch(p ->
-                                !before.processes().contains(p) && ServerProcesses.isSession(p));
-        if (othersConnect || (!broken && answersOverTcp(instance))) {
-            return Cause.MONITORING_FAILS;
-        }
-        return !broken
-                        && alive
-                        && now.processes().stream().anyMatch(ServerProcesses::isAuthenticating)
-                ? Cause.LOGIN_REFUSED
-                : Cause.NOT_ACCEPTING;
+                                !before.processes().contains(p) && ServerProcesses.isSession(p)),
+                now.processes().stream().anyMatch(ServerProcesses::isAuthenticating));
     }
 
     /// Whether the connection timed out, was refused by the kernel, or was closed without a
@@ -202,7 +176,7 @@ final class ConnectionCheck {
         return e.getCause() instanceof SocketTimeoutException
                 || e.getCause() instanceof SocketException
                 || e.getCause() instanceof EOFException
-                || String.valueOf(e.getMessage()).contains("timed out");
+                || Sql.isLoginTimeout(e);
     }
 
     /// A deleted socket file blocks the agent, but not TCP clients.

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
+import org.postgresql.util.GT;
 
 /// Opens PostgreSQL connections with connect, response and statement timeouts.
 public final class Sql {
@@ -214,6 +215,11 @@ public final class Sql {
     /// Whether the server rejected the connection because it is starting up or shutting down.
     public static boolean isStarting(SQLException e) {
         return "57P03".equals(e.getSQLState());
+    }
+
+    /// The driver's `loginTimeout` has passed. It has no SQLSTATE of its own.
+    public static boolean isLoginTimeout(SQLException e) {
+        return GT.tr("Connection attempt timed out.").equals(e.getMessage());
     }
 
     /// All connection slots are in use.

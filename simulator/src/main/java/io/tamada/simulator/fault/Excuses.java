@@ -22,7 +22,10 @@ final class Excuses {
 
     /// @param endNanos when the fault and its aftereffects end
     void note(Fault fault, long endNanos) {
-        if (!(fault instanceof Fault.RefuseLogin) && !(fault instanceof Fault.ExhaustConnections)) {
+        if (!(fault instanceof Fault.RefuseLogin
+                || fault instanceof Fault.ExhaustConnections
+                || fault instanceof Fault.Overload
+                || fault instanceof Fault.DeleteSocket)) {
             quietFromNanos = Math.max(quietFromNanos, endNanos + SETTLE_NANOS);
         }
         String late = late(fault);

@@ -42,6 +42,12 @@ public sealed interface Fault {
     /// The agent has lost its session, and clients occupy all connection slots.
     record ExhaustConnections(String machine) implements Fault {}
 
+    /// The server is too busy to accept the agent's connections in time.
+    record Overload(String machine) implements Fault {}
+
+    /// The agent has lost its session, and the Unix-domain socket has been deleted.
+    record DeleteSocket(String machine) implements Fault {}
+
     /// The running postmaster accepts no new connections, while open sessions work.
     record HangPostmaster(String machine) implements Fault {}
 

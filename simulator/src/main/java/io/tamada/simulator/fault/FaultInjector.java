@@ -111,6 +111,8 @@ public final class FaultInjector {
             case Fault.HangPostgres(String name) -> machine(name).postgres().hang(true);
             case Fault.RefuseLogin _,
                     Fault.ExhaustConnections _,
+                    Fault.Overload _,
+                    Fault.DeleteSocket _,
                     Fault.HangPostmaster _,
                     Fault.BlockShutdown _,
                     Fault.HangPromotion _ ->
@@ -170,6 +172,10 @@ public final class FaultInjector {
                     machine(name).postgres().obstruct(Obstruction.LOGIN_REFUSED, on);
             case Fault.ExhaustConnections(String name) ->
                     machine(name).postgres().obstruct(Obstruction.NO_FREE_CONNECTION, on);
+            case Fault.Overload(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.OVERLOADED, on);
+            case Fault.DeleteSocket(String name) ->
+                    machine(name).postgres().obstruct(Obstruction.SOCKET_DELETED, on);
             case Fault.HangPostmaster(String name) ->
                     machine(name).postgres().obstruct(Obstruction.POSTMASTER_HANGS, on);
             case Fault.BlockShutdown(String name) ->
@@ -217,6 +223,8 @@ public final class FaultInjector {
             case Fault.HangPostgres(String name) -> machine(name).postgres().hang(false);
             case Fault.RefuseLogin _,
                     Fault.ExhaustConnections _,
+                    Fault.Overload _,
+                    Fault.DeleteSocket _,
                     Fault.HangPostmaster _,
                     Fault.BlockShutdown _,
                     Fault.HangPromotion _ ->

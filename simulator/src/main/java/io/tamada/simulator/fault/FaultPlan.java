@@ -81,8 +81,22 @@ public final class FaultPlan {
         Fault handOver =
                 scope.operators() ? new Fault.Switchover("") : new Fault.StopAgent(machine());
         return switch (random.nextInt(6)) {
-            case 0 -> List.of(new Entry(at, lasts, new Fault.RefuseLogin(machine)));
-            case 1 -> List.of(new Entry(at, lasts, new Fault.ExhaustConnections(machine)));
+            case 0 ->
+                    List.of(
+                            new Entry(
+                                    at,
+                                    lasts,
+                                    at % 2 == 0
+                                            ? new Fault.RefuseLogin(machine)
+                                            : new Fault.DeleteSocket(machine)));
+            case 1 ->
+                    List.of(
+                            new Entry(
+                                    at,
+                                    lasts,
+                                    at % 2 == 0
+                                            ? new Fault.ExhaustConnections(machine)
+                                            : new Fault.Overload(machine)));
             case 2 -> List.of(new Entry(at, lasts, new Fault.HangPostmaster(machine)));
             case 3 -> List.of(new Entry(at, 0, new Fault.SmartShutdown(machine)));
             case 4 ->

@@ -13,6 +13,7 @@ import io.tamada.ha.model.RestartFilter;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
+import io.tamada.simulator.world.SourceCluster;
 import io.tamada.simulator.world.World;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,6 +120,13 @@ public final class Operators {
             none.put("pause", null);
             patch(none);
         }
+    }
+
+    /// Makes the cluster a standby cluster of the [SourceCluster], or promotes it.
+    public void followSource(boolean on) {
+        Map<String, @Nullable Object> change = new HashMap<>();
+        change.put("standby_cluster", on ? SourceCluster.SETTING : null);
+        patch(change);
     }
 
     void configure(String setting, Object value) {

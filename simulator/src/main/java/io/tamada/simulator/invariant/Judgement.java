@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
 import io.tamada.simulator.world.Branch;
+import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.World;
 import java.util.ArrayList;
@@ -89,6 +90,11 @@ public final class Judgement {
 
     boolean isPaused() {
         return world.scheduler().nowNanos() < pausedUntilNanos;
+    }
+
+    /// Records that another cluster has taken over with this WAL. Commits beyond it are given up.
+    public void sourceTakesOver(DataDirectory data) {
+        writeOff(data.branch(), data.position());
     }
 
     /// Records that the DCS was restored from a backup.

@@ -58,6 +58,12 @@ public final class NothingDeletedWithoutReason extends Watching {
     }
 
     private boolean existsElsewhere(PostgresServer server, Branch b) {
+        PostgresServer source = world().source().server();
+        DataDirectory there = source == null ? null : source.disk();
+        if (there != null
+                && there.branch().reachInto(b, there.position()) >= b.acknowledgedUpTo()) {
+            return true;
+        }
         for (Machine other : world().machines()) {
             DataDirectory data = other.postgres().disk();
             if (other != server.machine()

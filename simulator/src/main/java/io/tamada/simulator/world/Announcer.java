@@ -1,5 +1,7 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
 import java.util.List;
 
 /// Forwards each event to all observers.
@@ -53,5 +55,10 @@ record Announcer(List<WorldObserver> observers) implements WorldObserver {
     @Override
     public void stopsServing(PostgresServer server) {
         observers.forEach(o -> o.stopsServing(server));
+    }
+
+    @Override
+    public void decided(Machine machine, Observation seen, Decision decision) {
+        observers.forEach(o -> o.decided(machine, seen, decision));
     }
 }

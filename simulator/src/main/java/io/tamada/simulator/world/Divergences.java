@@ -1,7 +1,9 @@
 package io.tamada.simulator.world;
 
-import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.port.Divergence;
+import io.tamada.pg.rewind.WalComparison;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,48 +53,47 @@ final class Divergences {
         return null;
     }
 
-    /// The divergence check that precedes a rewind.
-    static Divergence compare(DataDirectory local, DataDirectory source) {
-        int mine = local.branch.timeline();
-        int theirs = source.branch.timeline();
-        if (mine > theirs) {
-            return new Divergence.Diverged(
-                    "local timeline " + mine + " is newer than the source's " + theirs);
-        }
-        if (anotherBranch(local, source)) {
-            return new Divergence.Diverged(
-                    "timeline " + mine + " is a different branch on the source", false);
-        }
-        if (mine == theirs) {
-            return sameHistory(local.branch, source.branch)
-                    ? new Divergence.None()
-                    : new Divergence.Diverged(
-                            "timeline " + mine + " starts at a different position on the source",
-                            false);
-        }
-        Long end = endOf(mine, source);
+    /// Gives the production verdict what the agent would read from both servers.
+    static Divergence compare(DataDirectory local, boolean running, DataDirectory source) {
+        WalComparison.Local end =
+                running
+                        ? new WalComparison.Local(
+                                Timeline.of(local.branch.timeline()),
+                                Lsn.of(local.position),
+                                true,
+                                local.systemId.value())
+                        : WalComparison.Local.of(local.control());
         if (end == null) {
-            return new Divergence.Diverged(
-                    "the source's history does not contain timeline " + mine);
+            return new Divergence.Undecided("the local server is not ready to be compared");
         }
-        return local.position > end
-                ? new Divergence.Diverged(
-                        "timeline "
-                                + mine
-                                + " ended at "
-                                + end
-                                + ", but the local position is "
-                                + local.position)
-                : new Divergence.None();
+        WalComparison comparison =
+                new WalComparison(
+                        end,
+                        Looks.history(local.branch),
+                        new WalComparison.Source(
+                                source.systemId.value(),
+                                Timeline.of(source.branch.timeline()),
+                                Lsn.of(source.position),
+                                Looks.history(source.branch)));
+        WalComparison.Start start = comparison.startToCompare();
+        return comparison.verdict(
+                start != null && start.to().isAfter(start.from()) && anotherBranch(local, source),
+                comparison.needsEndOfWal() ? Lsn.of(local.position) : null);
     }
 
     /// Whether each wrote its own timeline with this number, so that the first WAL records differ.
     private static boolean anotherBranch(DataDirectory local, DataDirectory source) {
-        if (local.position <= local.branch.forkAt()) {
-            return false;
-        }
+        Branch own = promotion(local.branch);
         return source.branch.lineage().stream()
-                .anyMatch(b -> b.timeline() == local.branch.timeline() && b != local.branch);
+                .anyMatch(b -> b.timeline() == own.timeline() && promotion(b) != own);
+    }
+
+    /// The branch with which this timeline began.
+    private static Branch promotion(Branch branch) {
+        Branch parent = branch.parent();
+        return parent != null && parent.timeline() == branch.timeline()
+                ? promotion(parent)
+                : branch;
     }
 
     /// Whether two history files record the same timeline switches.
@@ -104,13 +105,5 @@ final class Divergences {
         return branch.lineage().stream()
                 .map(b -> List.of((long) b.timeline(), b.forkAt()))
                 .toList();
-    }
-
-    /// Whether the local server is in a state that allows the comparison.
-    static boolean isComparable(DataDirectory local, boolean running) {
-        return running
-                || local.state == ControlData.State.SHUT_DOWN
-                || local.state == ControlData.State.SHUT_DOWN_IN_RECOVERY
-                || local.state == ControlData.State.IN_ARCHIVE_RECOVERY;
     }
 }

@@ -12,6 +12,7 @@ public final class Machine {
     private final World world;
     private final String name;
     private final MemberName member;
+    private final WorldObserver oracle;
     private final SimClock clock;
     private final PostgresServer postgres;
     private final LeaseGuard guard;
@@ -22,7 +23,8 @@ public final class Machine {
     private long powerCycles;
     private @Nullable AgentProcess agent;
 
-    Machine(World world, String name, MemberName member) {
+    Machine(World world, String name, MemberName member, WorldObserver oracle) {
+        this.oracle = oracle;
         this.member = member;
         this.world = world;
         this.name = name;
@@ -39,6 +41,11 @@ public final class Machine {
 
     public MemberName member() {
         return member;
+    }
+
+    /// The observers of this host.
+    WorldObserver oracle() {
+        return oracle;
     }
 
     /// Differs between hosts and after every boot.

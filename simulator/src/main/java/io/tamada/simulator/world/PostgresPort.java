@@ -17,6 +17,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.health.FailedConnection;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
@@ -96,16 +97,36 @@ public final class PostgresPort implements PostgresControl {
                 && (phase == Phase.PRIMARY || phase == Phase.STANDBY || phase == Phase.PROMOTING);
     }
 
+    /// Gives the production verdict what a connection attempt would find.
     private @Nullable Cause cause() {
-        if (server.isHung() || server.has(Obstruction.POSTMASTER_HANGS)) {
-            return Cause.NOT_ACCEPTING;
-        }
-        if (!isLockedOut()) {
+        FailedConnection failure = failedConnection();
+        return failure == null
+                ? null
+                : failure.cause(
+                        failure.needsTcpAttempt()
+                                && server.has(Obstruction.SOCKET_DELETED)
+                                && !server.has(Obstruction.POSTMASTER_HANGS));
+    }
+
+    private @Nullable FailedConnection failedConnection() {
+        boolean hangs = server.has(Obstruction.POSTMASTER_HANGS);
+        if (!server.isHung() && !hangs && !isLockedOut()) {
             return null;
         }
-        return server.has(Obstruction.LOGIN_REFUSED)
-                ? Cause.LOGIN_REFUSED
-                : Cause.NO_FREE_CONNECTION;
+        FailedConnection.Ending ending =
+                server.isHung() || hangs
+                        ? FailedConnection.Ending.UNANSWERED
+                        : server.has(Obstruction.LOGIN_REFUSED)
+                                ? FailedConnection.Ending.of("28P01")
+                                : server.has(Obstruction.NO_FREE_CONNECTION)
+                                        ? FailedConnection.Ending.of("53300")
+                                        : FailedConnection.Ending.UNANSWERED;
+        // The open sessions of a hung postmaster keep working.
+        boolean busy = server.has(Obstruction.OVERLOADED);
+        return new FailedConnection(
+                ending,
+                server.isHung(),
+                new FailedConnection.Since(busy && !hangs, busy || hangs, false, false));
     }
 
     @Override
@@ -243,10 +264,7 @@ public final class PostgresPort implements PostgresControl {
         if (other.phase() != Phase.PRIMARY) {
             return new Divergence.Undecided("the source is not a primary");
         }
-        if (!Divergences.isComparable(data, server.phase() == Phase.STANDBY)) {
-            return new Divergence.Undecided("the local server is not ready to be compared");
-        }
-        return Divergences.compare(data, other.data());
+        return Divergences.compare(data, server.phase() == Phase.STANDBY, other.data());
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.simulator.baton.Reply;
 import java.time.Instant;
@@ -27,7 +26,7 @@ public final class PostgresServer {
     /// The interval at which a disconnected standby tries to connect.
     private static final long RETRY = 5 * SECONDS;
 
-    private static final int CHECKPOINT_BYTES = 104;
+    static final int CHECKPOINT_BYTES = 104;
 
     public enum Phase {
         DOWN,
@@ -90,7 +89,10 @@ public final class PostgresServer {
 
     /// Whether the agent cannot connect, although the server serves its clients.
     public boolean locksAgentOut() {
-        return has(Obstruction.LOGIN_REFUSED) || has(Obstruction.NO_FREE_CONNECTION);
+        return has(Obstruction.LOGIN_REFUSED)
+                || has(Obstruction.NO_FREE_CONNECTION)
+                || has(Obstruction.OVERLOADED)
+                || has(Obstruction.SOCKET_DELETED);
     }
 
     public void obstruct(Obstruction obstruction, boolean on) {
@@ -155,6 +157,11 @@ public final class PostgresServer {
                 && r.isOpenAtStandby();
     }
 
+    /// Whether it streams directly from this server.
+    public boolean streamsFrom(@Nullable PostgresServer other) {
+        return isStreaming() && source != null && source.source == other;
+    }
+
     @Nullable Replication source() {
         return source;
     }
@@ -184,7 +191,7 @@ public final class PostgresServer {
 
     private void enter(Phase next) {
         if (phase == Phase.PRIMARY) {
-            world.oracle().stopsServing(this);
+            machine.oracle().stopsServing(this);
         }
         if (next == Phase.DOWN) {
             waitsForClients = false;
@@ -253,11 +260,8 @@ public final class PostgresServer {
 
     /// Whether the upstream has removed the WAL that this server needs next.
     public boolean lacksLog() {
-        Machine followed =
-                data != null && data.upstream instanceof Upstream.Member(MemberName name, _)
-                        ? world.machine(name.value())
-                        : null;
-        DataDirectory there = followed == null ? null : followed.postgres().data;
+        PostgresServer followed = data == null ? null : world.server(data.upstream);
+        DataDirectory there = followed == null ? null : followed.data;
         return data != null && there != null && data.lacksLogOf(there);
     }
 
@@ -277,7 +281,7 @@ public final class PostgresServer {
         if (data != null) {
             if (data.partial != DataDirectory.Partial.CLONE
                     && data.partial != DataDirectory.Partial.BOOTSTRAP) {
-                world.oracle().dataRemoved(this, data, reason);
+                machine.oracle().dataRemoved(this, data, reason);
             }
             data = null;
         }
@@ -290,7 +294,7 @@ public final class PostgresServer {
             return;
         }
         DataDirectory d = data;
-        world.oracle().starting(this, d);
+        machine.oracle().starting(this, d);
         d.overridingNames = null;
         stoppedToHandOver = false;
         incarnation++;
@@ -331,7 +335,7 @@ public final class PostgresServer {
         primaryBefore = true;
         enter(Phase.PRIMARY);
         reloadSyncNames();
-        world.oracle().becameWritable(this);
+        machine.oracle().becameWritable(this);
     }
 
     // --- standby
@@ -380,22 +384,20 @@ public final class PostgresServer {
         if (phase == Phase.STANDBY && source == null && machine.isRunning() && !hung) {
             connect();
         }
-        world.scheduler().in(RETRY, this::tick);
+        if (machine.isInService() || !machine.name().equals(SourceCluster.ADDRESS)) {
+            world.scheduler().in(RETRY, this::tick);
+        }
     }
 
     private void connect() {
-        if (source != null
-                || streamRefused
-                || !(data().upstream instanceof Upstream.Member(MemberName name, _))) {
+        PostgresServer from =
+                source != null || streamRefused ? null : world.server(data().upstream);
+        if (from == null
+                || from == this
+                || !world.network().connects(machine.name(), from.machine.name())) {
             return;
         }
-        Machine other = world.machine(name.value());
-        if (other == null
-                || other == machine
-                || !world.network().connects(machine.name(), other.name())) {
-            return;
-        }
-        PostgresServer from = other.postgres();
+        Machine other = from.machine;
         boolean serves =
                 other.isRunning()
                         && !from.hung
@@ -415,7 +417,7 @@ public final class PostgresServer {
             return;
         }
         if (!from.data().branch.contains(from.data().position, data().branch, data().position)) {
-            world.oracle().corrupted(this, from);
+            machine.oracle().corrupted(this, from);
             return;
         }
         Replication r = new Replication(world, from, this);
@@ -494,7 +496,7 @@ public final class PostgresServer {
         long upTo = syncNames.isNobody() ? Long.MAX_VALUE : syncNames.confirmed(streaming());
         while (!pending.isEmpty() && pending.peek().position() <= upTo) {
             PendingCommit commit = pending.remove();
-            world.oracle().acknowledged(this, commit.branch(), commit.position());
+            machine.oracle().acknowledged(this, commit.branch(), commit.position());
             commit.answer().accept(true);
         }
     }
@@ -550,7 +552,7 @@ public final class PostgresServer {
                 Obstruction.PROMOTION_HANGS,
                 () -> {
                     DataDirectory d = data();
-                    world.oracle().promoting(this, d.branch, d.position);
+                    machine.oracle().promoting(this, d.branch, d.position);
                     d.beginTimeline(
                             ChronoUnit.MICROS.between(Instant.EPOCH, machine.clock().wall()));
                     d.append(CHECKPOINT_BYTES);

@@ -59,16 +59,12 @@ final class PostgresTasks {
 
     /// The upstream's server; null if it is unreachable from this host.
     @Nullable PostgresServer reachable(Upstream source) {
-        if (!(source instanceof Upstream.Member(var name, _))) {
+        PostgresServer there = world.server(source);
+        if (there == null
+                || !there.machine().isRunning()
+                || !world.network().connects(machine.name(), there.machine().name())) {
             return null;
         }
-        Machine other = world.machine(name.value());
-        if (other == null
-                || !other.isRunning()
-                || !world.network().connects(machine.name(), other.name())) {
-            return null;
-        }
-        PostgresServer there = other.postgres();
         boolean serves = there.phase() == Phase.PRIMARY || there.phase() == Phase.STANDBY;
         return serves && !there.isHung() ? there : null;
     }
@@ -195,11 +191,7 @@ final class PostgresTasks {
 
     private TaskResult restart(@Nullable Upstream upstream, Duration timeout)
             throws InterruptedException {
-        boolean standby =
-                server.phase() == Phase.STANDBY
-                        || (server.phase() == Phase.DOWN
-                                && server.hasData()
-                                && server.data().standbySignal);
+        boolean standby = server.hasData() && server.data().standbySignal;
         port.stopIsAsked(true);
         server.stopFast();
         awaitShutdown(Duration.ofHours(1));
@@ -322,8 +314,8 @@ final class PostgresTasks {
         takeTime(200 * MILLIS, 4 * SECONDS);
         DataDirectory data = server.data();
         data.beginWriting();
-        data.append(104);
-        data.checkpoint = data.position;
+        data.append(PostgresServer.CHECKPOINT_BYTES);
+        data.checkpoint = data.position - PostgresServer.CHECKPOINT_BYTES;
         data.checkpointTimeline = data.branch.timeline();
         data.state = ControlData.State.SHUT_DOWN;
         return TaskResult.success();

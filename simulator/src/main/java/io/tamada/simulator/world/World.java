@@ -2,6 +2,9 @@ package io.tamada.simulator.world;
 
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
 import io.tamada.simulator.baton.BatonScheduler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +23,7 @@ public final class World {
     private final long nanosPerByte;
     private final StoreServer store;
     private final Map<String, Machine> machines = new TreeMap<>();
+    private final SourceCluster source = new SourceCluster(this);
     private final boolean guarded;
     private final Story story;
     private final List<WorldObserver> observers = new ArrayList<>();
@@ -67,6 +71,26 @@ public final class World {
         return machines.get(name);
     }
 
+    public SourceCluster source() {
+        return source;
+    }
+
+    /// The server that an upstream names; null if there is none.
+    @Nullable PostgresServer server(Upstream upstream) {
+        Machine member =
+                upstream instanceof Upstream.Member(MemberName name, _)
+                        ? machines.get(name.value())
+                        : null;
+        return upstream instanceof Upstream.Remote
+                ? source.server()
+                : member == null ? null : member.postgres();
+    }
+
+    /// Shows the observers a decision of an agent before it is carried out.
+    public void decided(Machine machine, Observation seen, Decision decision) {
+        oracle.decided(machine, seen, decision);
+    }
+
     /// Adds a powered-on host with an empty disk.
     public Machine addMachine(String name) {
         return addMachine(name, MemberName.of(name));
@@ -87,7 +111,7 @@ public final class World {
     }
 
     private Machine addMachine(String name, MemberName member) {
-        Machine machine = new Machine(this, name, member);
+        Machine machine = new Machine(this, name, member, oracle);
         machines.put(name, machine);
         scheduler.in(
                 scheduler.random().nextLong(5 * PostgresServer.SECONDS), machine.postgres()::tick);

@@ -1,5 +1,8 @@
 package io.tamada.simulator.world;
 
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
+
 /// Observes all events in the simulated world without affecting it.
 public interface WorldObserver {
 
@@ -26,6 +29,9 @@ public interface WorldObserver {
 
     /// `pg_rewind` is about to undo the changes in this data that the source lacks.
     default void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {}
+
+    /// An agent is about to carry out a decision.
+    default void decided(Machine machine, Observation seen, Decision decision) {}
 
     /// A data directory was deleted.
     void dataRemoved(PostgresServer server, DataDirectory data, String reason);

@@ -17,6 +17,7 @@ import io.tamada.simulator.invariant.NofailoverHonoured;
 import io.tamada.simulator.invariant.NothingDeletedWithoutReason;
 import io.tamada.simulator.invariant.OneBootstrap;
 import io.tamada.simulator.invariant.OneWritablePrimary;
+import io.tamada.simulator.invariant.StandbyClusterIsReadOnly;
 import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.Violation;
 import java.time.Duration;
@@ -80,6 +81,15 @@ class PlantedViolationsTest {
 
     private List<String> broken() {
         return judgement.violations().stream().map(Violation::invariant).distinct().toList();
+    }
+
+    @Test
+    void aPromotionBesideTheSourceClusterIsSeen() {
+        world.observe(new StandbyClusterIsReadOnly(judgement));
+        world.source().create();
+        pass(2);
+        promote(b);
+        assertThat(broken()).containsExactly("StandbyClusterIsReadOnly");
     }
 
     @Nested

@@ -113,7 +113,8 @@ class WorldTest {
         world.network().heal();
         assertThat(b.phase()).isEqualTo(Phase.PRIMARY);
         assertThat(b.data().branch.timeline()).isEqualTo(2);
-        assertThat(Divergences.compare(a.data(), b.data())).isInstanceOf(Divergence.Diverged.class);
+        assertThat(Divergences.compare(a.data(), true, b.data()))
+                .isInstanceOf(Divergence.Diverged.class);
         assertThat(Divergences.refusal(a.data(), b.data())).isNotNull();
 
         c.followFrom(upstream("b"));
@@ -131,10 +132,10 @@ class WorldTest {
         pass(3);
         assertThat(c.data().branch.timeline()).isEqualTo(b.data().branch.timeline());
         assertThat(c.data().branch.forkAt()).isEqualTo(b.data().branch.forkAt());
-        assertThat(Divergences.compare(c.data(), b.data()))
+        assertThat(Divergences.compare(c.data(), true, b.data()))
                 .isInstanceOfSatisfying(
                         Divergence.Diverged.class, d -> assertThat(d.rewindable()).isFalse());
-        assertThat(Divergences.compare(a.data(), b.data())).isEqualTo(new Divergence.None());
+        assertThat(Divergences.compare(a.data(), true, b.data())).isEqualTo(new Divergence.None());
     }
 
     @Test

@@ -1,0 +1,162 @@
+package io.tamada.pg.rewind;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.port.Divergence;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the local WAL is a prefix of a primary's history, from what was read on both.
+public record WalComparison(Local local, @Nullable TimelineHistory ours, Source source) {
+
+    /// The end of the local WAL.
+    ///
+    /// @param inRecovery whether the data is a standby's; a primary's WAL ends with the shutdown
+    ///   checkpoint that starts at `position`
+    public record Local(
+            Timeline timeline, Lsn position, boolean inRecovery, @Nullable String systemId) {
+
+        /// Returns null if the control file does not show where the WAL ends.
+        public static @Nullable Local of(ControlData control) {
+            String id = control.systemId().value();
+            Local checkpoint = new Local(control.timeline(), control.checkpoint(), false, id);
+            return switch (control.state()) {
+                case SHUT_DOWN -> checkpoint;
+                case SHUT_DOWN_IN_RECOVERY, IN_ARCHIVE_RECOVERY ->
+                        control.minRecoveryEnd() != null && control.minRecoveryTimeline() != null
+                                ? new Local(
+                                        control.minRecoveryTimeline(),
+                                        control.minRecoveryEnd(),
+                                        true,
+                                        id)
+                                : checkpoint;
+                case STARTING_UP, SHUTTING_DOWN, IN_CRASH_RECOVERY, IN_PRODUCTION, UNKNOWN -> null;
+            };
+        }
+    }
+
+    public record Source(
+            String systemId, Timeline timeline, Lsn position, TimelineHistory history) {}
+
+    /// The first WAL of the local timeline, which both servers have written.
+    public record Start(Lsn from, Lsn to) {}
+
+    /// Returns the WAL whose bytes [#verdict] needs compared; null if it needs none. Two promotions
+    /// can have the same number and position, and differ only in their first record.
+    public @Nullable Start startToCompare() {
+        Lsn end = source.timeline.equals(local.timeline) ? source.position : fork();
+        return ours == null || ours.isEmpty() || end == null || byHistory() != null
+                ? null
+                : new Start(ours.last().at(), end.isBefore(local.position) ? end : local.position);
+    }
+
+    /// Whether [#verdict] needs to know where the local shutdown checkpoint ends.
+    public boolean needsEndOfWal() {
+        Lsn fork = fork();
+        return !local.inRecovery
+                && fork != null
+                && local.position.isBefore(fork)
+                && byHistory() == null;
+    }
+
+    /// @param startDiffers whether the bytes of [#startToCompare] differ
+    /// @param endOfWal the end of the local WAL; null if it is unknown or not needed
+    public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal) {
+        Divergence early = byHistory();
+        if (early != null) {
+            return early;
+        }
+        String ourTimeline = "local timeline " + local.timeline;
+        if (startDiffers) {
+            return new Divergence.Diverged(
+                    ourTimeline
+                            + " starts at the same position as the source's, but from a different promotion",
+                    false);
+        }
+        if (source.timeline.equals(local.timeline)) {
+            return new Divergence.None();
+        }
+        Lsn fork = fork();
+        if (fork == null) {
+            return new Divergence.Diverged(ourTimeline + " is not in the source's history");
+        }
+        String left = ", but the source left timeline " + local.timeline + " at " + fork;
+        if (local.inRecovery) {
+            return local.position.isAfter(fork)
+                    ? new Divergence.Diverged("the local position is " + local.position + left)
+                    : new Divergence.None();
+        }
+        if (!local.position.isBefore(fork)) {
+            return new Divergence.Diverged(
+                    "the local shutdown checkpoint at "
+                            + local.position
+                            + " is past the divergence point "
+                            + fork);
+        }
+        if (endOfWal == null) {
+            return new Divergence.Undecided(
+                    "pg_waldump could not determine the end of the local WAL");
+        }
+        return fork.equals(endOfWal)
+                ? new Divergence.None()
+                : new Divergence.Diverged("the local WAL ends at " + endOfWal + left);
+    }
+
+    /// Returns the verdict if the identifiers and history files are enough for it.
+    private @Nullable Divergence byHistory() {
+        if (local.systemId != null && !local.systemId.equals(source.systemId)) {
+            return new Divergence.Undecided(
+                    "the source belongs to a different cluster: its system identifier is "
+                            + source.systemId
+                            + ", the local one is "
+                            + local.systemId);
+        }
+        if (source.timeline.isBefore(local.timeline)) {
+            return new Divergence.Diverged(
+                    "local timeline "
+                            + local.timeline
+                            + " is ahead of the source's timeline "
+                            + source.timeline);
+        }
+        String branch = otherBranch(ours, source.history);
+        return branch == null
+                ? null
+                : new Divergence.Diverged(branch, !source.timeline.equals(local.timeline));
+    }
+
+    /// Returns where the source left the local timeline; null if it has not.
+    private @Nullable Lsn fork() {
+        return source.history.switches().stream()
+                .filter(s -> s.parent().equals(local.timeline))
+                .map(TimelineHistory.Switch::at)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Compares the histories. Two members can be promoted to the same timeline number if no
+    /// standby streamed from the first, and PostgreSQL identifies timelines only by number.
+    ///
+    /// @return null if the local history is a prefix of the source's, or if that cannot be
+    ///   determined
+    public static @Nullable String otherBranch(
+            @Nullable TimelineHistory ours, TimelineHistory theirs) {
+        if (ours == null) {
+            return null;
+        }
+        int shared = Math.min(ours.switches().size(), theirs.switches().size());
+        for (int i = 0; i < shared; i++) {
+            TimelineHistory.Switch a = ours.switches().get(i);
+            TimelineHistory.Switch b = theirs.switches().get(i);
+            if (a.parent().equals(b.parent()) && !a.at().equals(b.at())) {
+                return "local timeline "
+                        + a.parent()
+                        + " ended at "
+                        + a.at()
+                        + ", the source's at "
+                        + b.at();
+            }
+        }
+        return null;
+    }
+}
