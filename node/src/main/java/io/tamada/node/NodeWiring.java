@@ -269,7 +269,7 @@ final class NodeWiring {
         // A managed server needs its agent, and a reload can still supply the right password.
         if (postgres.wasNeverManaged()
                 && seen instanceof LocalPostgres.Unresponsive unresponsive
-                && unresponsive.problem().contains("password authentication failed")) {
+                && unresponsive.problem().contains("SQLSTATE 28P01")) {
             throw new NodeException(
                     "postgresql.authentication.superuser: the running PostgreSQL rejected this user name and password ("
                             + unresponsive.problem()

@@ -1,8 +1,10 @@
 package io.tamada.agent.log;
 
+import io.tamada.ha.policy.Rule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -15,6 +17,13 @@ import java.util.logging.SimpleFormatter;
 /// Lines are recognized by the start of the formatted message, so a suffix such as a rule ID has no
 /// effect.
 final class HeartbeatFilter {
+
+    private static final Set<Rule> HEARTBEATS =
+            Set.of(
+                    Rule.LEADS,
+                    Rule.LEADS_STANDBY_CLUSTER,
+                    Rule.FOLLOWS,
+                    Rule.FOLLOWS_STANDBY_LEADER);
 
     private static final int THREADS_MAX = 64;
     private static final Formatter MESSAGE = new SimpleFormatter();
@@ -48,6 +57,6 @@ final class HeartbeatFilter {
     }
 
     private static boolean isHeartbeat(String text) {
-        return text.startsWith("no action. ") || text.startsWith("PAUSE: no action");
+        return HEARTBEATS.stream().anyMatch(rule -> text.endsWith("[rule=" + rule.label() + "]"));
     }
 }

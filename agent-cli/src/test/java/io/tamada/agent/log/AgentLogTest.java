@@ -87,12 +87,12 @@ class AgentLogTest {
 
         for (String text : new String[] {leads, leads, "PAUSE: " + leads, "PAUSE: " + leads}) {
             logger.log(System.Logger.Level.INFO, "Lock owner: {0}; I am {1}", "a", "a");
-            logger.log(System.Logger.Level.INFO, "{0} [{1}]", text, "leads");
+            logger.log(System.Logger.Level.INFO, "{0} [rule={1}]", text, "leads");
         }
 
         assertThat(log.finish()).isTrue();
         assertThat(written().lines().map(line -> line.replaceFirst("^.* INFO: ", "")))
-                .containsExactly(leads + " [leads]", "PAUSE: " + leads + " [leads]");
+                .containsExactly(leads + " [rule=leads]", "PAUSE: " + leads + " [rule=leads]");
     }
 
     @Test
@@ -142,8 +142,10 @@ class AgentLogTest {
         System.Logger logger = System.getLogger("io.tamada.x");
         for (String text :
                 new String[] {
-                    "Lock owner: a; I am a", "no action. I am (a), the leader with the lock",
-                    "Lock owner: a; I am a", "no action. I am (a), the leader with the lock",
+                    "Lock owner: a; I am a",
+                            "no action. I am (a), the leader with the lock [rule=leads]",
+                    "Lock owner: a; I am a",
+                            "no action. I am (a), the leader with the lock [rule=leads]",
                     "Lock owner: a; I am a", "restarting"
                 }) {
             logger.log(System.Logger.Level.INFO, text);
@@ -152,7 +154,7 @@ class AgentLogTest {
         log.finish();
         assertThat(written().lines().map(line -> line.replaceFirst("^.* INFO: ", "")))
                 .containsExactly(
-                        "no action. I am (a), the leader with the lock",
+                        "no action. I am (a), the leader with the lock [rule=leads]",
                         "Lock owner: a; I am a",
                         "restarting");
     }

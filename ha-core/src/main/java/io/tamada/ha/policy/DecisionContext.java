@@ -26,6 +26,7 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +42,7 @@ public final class DecisionContext {
     public final Observation seen;
     public final Memory.Draft memory;
     private final List<String> because = new ArrayList<>();
+    private final Set<String> warnings = new HashSet<>();
     private String says = "";
 
     DecisionContext(Observation seen) {
@@ -107,6 +109,12 @@ public final class DecisionContext {
         because.add(sentence);
     }
 
+    /// The same for a reason that is logged as a warning.
+    public void warn(String sentence) {
+        because(sentence);
+        warnings.add(sentence);
+    }
+
     public Decision hold(Rule rule, Object... details) {
         return holdFor(loopWait(), rule, details);
     }
@@ -152,7 +160,7 @@ public final class DecisionContext {
 
     Step step(Decision decision) {
         String text = says.isEmpty() ? decision.rule().sentence(me()) : says;
-        return new Step(decision, memory.build(), text, because);
+        return new Step(decision, memory.build(), text, because, warnings);
     }
 
     /// Whether the rule has not fired in this HA cycle.

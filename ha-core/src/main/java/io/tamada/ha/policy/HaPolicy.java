@@ -67,7 +67,7 @@ public final class HaPolicy {
         Waits.holds(d, hold.rule());
         Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
-            d.because("ALARM: " + lacking.text());
+            d.warn("ALARM: " + lacking.text());
         }
         return d.step(shortened(d, hold));
     }

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy;
 
 import java.util.List;
+import java.util.Set;
 
 /// The result of the policy.
 ///
@@ -8,8 +9,16 @@ import java.util.List;
 /// @param memory the state for the next observation
 /// @param says the message of the decision
 /// @param because the alternatives considered and why they were rejected
-public record Step(Decision decision, Memory memory, String says, List<String> because) {
+/// @param warnings those of them that an operator should see
+public record Step(
+        Decision decision, Memory memory, String says, List<String> because, Set<String> warnings) {
+
     public Step {
         because = List.copyOf(because);
+        warnings = Set.copyOf(warnings);
+    }
+
+    public Step(Decision decision, Memory memory, String says, List<String> because) {
+        this(decision, memory, says, because, Set.of());
     }
 }

@@ -74,7 +74,7 @@ final class DecisionLog {
             log.log(Level.INFO, "Lock owner: {0}; I am {1}", owner(seen), seen.me().name());
         }
         for (String reason : step.because()) {
-            boolean warning = reason.startsWith("ALARM") || reason.startsWith("No active");
+            boolean warning = step.warnings().contains(reason);
             log.log(warning ? Level.WARNING : Level.INFO, withRule(reason, step));
         }
         String prefix = seen.settings().paused() ? "PAUSE: " : "";

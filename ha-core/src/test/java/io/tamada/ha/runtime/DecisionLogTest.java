@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// What the HA loop logs for a scripted sequence of decisions.
@@ -98,7 +99,8 @@ class DecisionLogTest {
     }
 
     private static Step step(Decision decision, String message, String... reasons) {
-        return new Step(decision, Memory.EMPTY, message, List.of(reasons));
+        Set<String> warnings = Set.of("ALARM: no WAL");
+        return new Step(decision, Memory.EMPTY, message, List.of(reasons), warnings);
     }
 
     private void runCycle(Watchdog watchdog, Step... steps) throws InterruptedException {

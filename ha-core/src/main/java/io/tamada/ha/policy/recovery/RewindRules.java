@@ -193,7 +193,7 @@ public final class RewindRules {
     private static void alarm(DecisionContext d) {
         Problem alarm = Problems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
-            d.because("ALARM: " + alarm.text());
+            d.warn("ALARM: " + alarm.text());
         }
     }
 }

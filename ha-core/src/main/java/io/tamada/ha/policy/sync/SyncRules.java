@@ -59,7 +59,7 @@ public final class SyncRules {
                                     new PostgresOrder.SetSynchronousStandbys(names),
                                     names);
             case SyncStep.Lacking() -> {
-                d.because(
+                d.warn(
                         "No active replication connections from Patroni members and synchronous_mode_strict is"
                                 + " requested; commits will wait");
                 yield null;
