@@ -40,7 +40,12 @@ class ConfigurationMistakesTest {
 
     /// @param checked what `--check` says; empty if no trial can see the mistake
     /// @param alarm the code of the alarm that it raises; empty for none
-    private record Mistake(String checked, String alarm, String... options) {}
+    private record Mistake(String checked, String alarm, List<String> options) {
+
+        Mistake(String checked, String alarm, String... options) {
+            this(checked, alarm, List.of(options));
+        }
+    }
 
     private static final Mistake PAIR =
             new Mistake(
@@ -205,7 +210,7 @@ class ConfigurationMistakesTest {
 
     private Software.Result edit(Mistake mistake, String option) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("edit-config", option));
-        arguments.addAll(List.of(mistake.options()));
+        arguments.addAll(mistake.options());
         return cluster.control("", arguments.toArray(String[]::new));
     }
 

@@ -45,7 +45,7 @@ final class HostLimits {
     /// The agent creates a socket directory with its parents.
     private static boolean mayCreateFilesIn(Path directory) {
         Path parent = directory.getParent();
-        return Files.exists(directory) || parent == null
+        return (Files.exists(directory) || parent == null)
                 ? Files.isDirectory(directory) && Files.isWritable(directory)
                 : mayCreateFilesIn(parent);
     }

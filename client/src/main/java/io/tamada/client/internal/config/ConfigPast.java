@@ -87,7 +87,7 @@ public record ConfigPast(ClusterAccess access) {
                                         "No member has returned a history of the configuration; Patroni members and earlier releases keep none"));
         return all.stream()
                 .filter(one -> one.lastChange().equals(recent.lastChange()))
-                .max(Comparator.comparing(one -> one.revisions().size()))
+                .max(Comparator.comparingInt(one -> one.revisions().size()))
                 .orElse(recent);
     }
 
