@@ -123,6 +123,17 @@ class MemberCommandsTest {
     }
 
     @Test
+    void thePrimaryIsLeftAloneIfNoStandbyRestartsWithTheChange() {
+        pending(200, 8);
+        bench.members.answer("POST /restart", 503, "restart refused, the server keeps running");
+        bench.members.answer("GET /patroni", 200, "{\"state\": \"running\"}");
+
+        assertThat(bench.run("restart batman --force").err())
+                .contains("No standby has restarted with the pending changes. Not restarted: pg0");
+        assertThat(bench.members.requests()).containsOnlyOnce("POST /restart {}");
+    }
+
+    @Test
     void aStandbyRestartsWhenItKnowsThatItsPrimaryNeedsLess() {
         pending(50, 8);
         bench.members.answer(

@@ -13,9 +13,11 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Values;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -93,12 +95,13 @@ public record MemberOperations(ClusterAccess access) {
     /// affect the others too.
     public Outcome restartInOrder(List<RestartOrder> entries, RestartRequest request) {
         Outcome outcome = Outcome.DONE;
-        boolean tried = false;
+        // For each member with pending changes, whether it has restarted with them.
+        Set<Boolean> tries = new HashSet<>();
         List<RestartOrder> left = new ArrayList<>(entries);
         while (!left.isEmpty()) {
             RestartOrder entry = left.removeFirst();
             MemberStatus member = entry.member();
-            if (member.isPrimary() && member.isRestartPending() && !outcome.isSuccess() && !tried) {
+            if (member.isPrimary() && member.isRestartPending() && tries.equals(Set.of(false))) {
                 access.progress()
                         .warning(
                                 "No standby has restarted with the pending changes. Not restarted: "
@@ -111,7 +114,9 @@ public record MemberOperations(ClusterAccess access) {
             OperationResult one = restart(member, request);
             access.progress().step(one.message());
             outcome = outcome.worse(one.outcome());
-            tried |= one.isSuccess();
+            if (member.isRestartPending()) {
+                tries.add(one.isSuccess());
+            }
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
                 access.progress()
                         .warning(

@@ -26,19 +26,24 @@ public record PendingRestart(Map<String, Change> reasons) {
     /// Whether it lowers a limit that a standby needs at least as high as its primary. The primary
     /// must then restart before the standbys can apply it.
     public boolean lowersSharedLimit() {
-        return reasons.keySet().stream().anyMatch(this::lowersSharedLimit);
+        return reasons.keySet().stream()
+                .anyMatch(name -> isSharedLimit(name) && increase(name) < 0);
     }
 
     /// Whether it has any other change, which a standby should try before the primary does.
     public boolean beginsWithStandbys() {
-        return !reasons.keySet().stream().allMatch(this::lowersSharedLimit);
+        return reasons.keySet().stream()
+                .anyMatch(name -> !isSharedLimit(name) || increase(name) > 0);
     }
 
-    private boolean lowersSharedLimit(String name) {
+    private long increase(String name) {
         Change change = Objects.requireNonNull(reasons.get(name));
         long before = Values.integer(change.oldValue()).orElse(0);
-        return Values.integer(change.newValue()).orElse(before) < before
-                && Stream.of(SharedParameter.values())
-                        .anyMatch(p -> p.standbyNeedsPrimaryValue() && p.parameter().equals(name));
+        return Values.integer(change.newValue()).orElse(before) - before;
+    }
+
+    private static boolean isSharedLimit(String name) {
+        return Stream.of(SharedParameter.values())
+                .anyMatch(p -> p.standbyNeedsPrimaryValue() && p.parameter().equals(name));
     }
 }
