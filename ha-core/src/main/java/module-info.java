@@ -1,5 +1,7 @@
 /// The Tamada HA engine: the domain model, the DCS interface, the pure failover policy and the loop
 /// that executes it. Depends only on the JDK.
+// The codec's module is built later, so the compiler does not know it yet.
+@SuppressWarnings("module")
 module io.tamada.ha {
     requires static org.jspecify;
 
@@ -8,15 +10,25 @@ module io.tamada.ha {
     exports io.tamada.ha.health;
     exports io.tamada.ha.model;
     exports io.tamada.ha.policy;
-    exports io.tamada.ha.policy.agent;
-    exports io.tamada.ha.policy.bootstrap;
-    exports io.tamada.ha.policy.election;
-    exports io.tamada.ha.policy.leader;
-    exports io.tamada.ha.policy.lease;
-    exports io.tamada.ha.policy.recovery;
-    exports io.tamada.ha.policy.slots;
-    exports io.tamada.ha.policy.standby;
-    exports io.tamada.ha.policy.sync;
+    // The journal's codec reads the records of the policy's memory.
+    exports io.tamada.ha.policy.agent to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.bootstrap to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.election to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.leader to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.lease to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.recovery to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.slots to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.standby to
+            io.tamada.dcs;
+    exports io.tamada.ha.policy.sync to
+            io.tamada.dcs;
     exports io.tamada.ha.port;
     exports io.tamada.ha.reconcile;
     exports io.tamada.ha.time;

@@ -18,6 +18,7 @@ import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.StarvedStandby;
 import io.tamada.ha.policy.standby.StreamMemory;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,8 +29,7 @@ class AlarmTextsTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private static void assertAlarm(@Nullable Problem alarm, String problem, String action) {
-        assertThat(alarm).isNotNull();
-        assertThat(alarm.message()).contains(problem);
+        assertThat(Objects.requireNonNull(alarm).message()).contains(problem);
         assertThat(alarm.remedy()).contains(action);
     }
 
