@@ -84,14 +84,27 @@ public final class AgentMain {
             }
             case SAMPLE, GENERATE ->
                     new GenerateTask(out, err, environment, providers()).run(options);
-            case DOCTOR -> doctor(options);
+            case DOCTOR ->
+                    refusesSystem(System.getProperty("os.name", "")) ? REFUSED : doctor(options);
             case DESCRIBE -> {
                 out.print(ConfigurationReference.markdown(providers()));
                 yield OK;
             }
             case VALIDATE -> validate(options);
-            case RUN -> start(options);
+            case RUN -> refusesSystem(System.getProperty("os.name", "")) ? REFUSED : start(options);
         };
+    }
+
+    /// The agent finds and fences the server's processes through `/proc` and Linux system calls.
+    boolean refusesSystem(String system) {
+        if (system.equals("Linux")) {
+            return false;
+        }
+        err.println(
+                "tamada: the agent runs only on Linux, and this is "
+                        + system
+                        + "; use a Linux container or virtual machine");
+        return true;
     }
 
     private ConfigurationReader reader(Options options) {

@@ -265,4 +265,14 @@ class AgentMainTest {
                 .filteredOn(severity -> severity != Finding.Severity.NOTICE)
                 .containsExactly(Finding.Severity.INVALID, Finding.Severity.INVALID);
     }
+
+    @Test
+    void anotherOperatingSystemIsRefusedInOneLine() {
+        AgentMain main = new AgentMain(print(out), print(err), Map.of());
+        assertThat(main.refusesSystem("Linux")).isFalse();
+        assertThat(main.refusesSystem("Mac OS X")).isTrue();
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .hasLineCount(1)
+                .contains("only on Linux", "Mac OS X");
+    }
 }
