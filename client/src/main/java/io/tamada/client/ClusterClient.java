@@ -233,6 +233,12 @@ public final class ClusterClient implements AutoCloseable {
         });
     }
 
+    /// Removes a member that [#health()] lists as missing. Its replication slots are dropped, so it
+    /// may need a new clone if it returns.
+    public OperationResult removeMember(String member) {
+        return checked(() -> operations().remove(member));
+    }
+
     /// Converts the cluster to a standby cluster that replicates from `source`, and waits up to 15
     /// minutes for the standby leader.
     ///

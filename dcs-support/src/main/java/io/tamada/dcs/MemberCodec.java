@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -173,8 +174,8 @@ final class MemberCodec {
                 reasons.put(
                         String.valueOf(setting),
                         new PendingRestart.Change(
-                                String.valueOf(change.get("old_value")),
-                                String.valueOf(change.get("new_value"))));
+                                Objects.toString(change.get("old_value"), "?"),
+                                Objects.toString(change.get("new_value"), "?")));
             } else {
                 in.problem("pending_restart_reason." + setting + " is not an object");
             }

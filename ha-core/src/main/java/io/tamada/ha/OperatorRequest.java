@@ -1,5 +1,6 @@
 package io.tamada.ha;
 
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.RestartFilter;
 import java.time.Instant;
 
@@ -20,6 +21,9 @@ public sealed interface OperatorRequest {
     /// @param fromLeader whether to take a base backup from the leader, regardless of the
     ///   configured methods
     record Reinitialize(boolean force, boolean fromLeader) implements OperatorRequest {}
+
+    /// Stop keeping slots for a member that has left the DCS. Only the leader accepts this.
+    record RemoveMember(MemberName name) implements OperatorRequest {}
 
     /// The result of a request.
     sealed interface Outcome {

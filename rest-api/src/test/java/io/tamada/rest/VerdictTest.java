@@ -3,6 +3,7 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaEvent;
+import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +100,39 @@ class VerdictTest {
     void aMemberThatHasNeverReadTheDcsStillAnswers() throws IOException {
         node.status = Statuses.replica().at(node.time).view(null).build();
         assertThat(get("/verdict")).contains("\"state\": \"unavailable\"", "dcs_unreachable");
+    }
+
+    @Test
+    void onlyAMissingMemberIsRemoved() throws IOException {
+        node.status =
+                Statuses.primary()
+                        .at(node.time)
+                        .config(Map.of("slots", Map.of("kept", Map.of("type", "physical"))))
+                        .view(view.withoutMember(Statuses.PG1).build())
+                        .build();
+        assertThat(remove("7")).isEqualTo(400);
+        assertThat(remove("\"PG0\"")).isEqualTo(409);
+        assertThat(remove("\"kept\"")).isEqualTo(409);
+        assertThat(remove("\"nobody\"")).isEqualTo(404);
+        assertThat(node.requests).isEmpty();
+
+        node.engine =
+                _ -> {
+                    node.status =
+                            Statuses.primary()
+                                    .at(node.time)
+                                    .view(view.status(ClusterStatus.UNKNOWN).build())
+                                    .build();
+                    return CompletableFuture.completedFuture(new OperatorRequest.Outcome.Done());
+                };
+        assertThat(remove("\"pg1\"")).isEqualTo(200);
+        assertThat(node.requests).containsExactly(new OperatorRequest.RemoveMember(Statuses.PG1));
+    }
+
+    private int remove(String name) throws IOException {
+        return RawHttp.send(
+                        server.address(), "POST", "/remove-member", "{\"member\": " + name + "}")
+                .status();
     }
 
     @Test

@@ -179,6 +179,37 @@ public record MemberOperations(ClusterAccess access) {
         };
     }
 
+    /// Asks the leader to stop keeping slots for a missing member.
+    public OperationResult remove(String name) {
+        MemberStatus leader = access.dcs().read().leader();
+        if (leader == null) {
+            throw new InvalidRequest(
+                    "The cluster has no leader; only the leader can remove a member");
+        }
+        if (leader.software() == null) {
+            throw new InvalidRequest(
+                    "The leader %s runs Patroni, which removes a member only after member_slots_ttl"
+                            .formatted(leader.name()));
+        }
+        RestReply reply =
+                access.api()
+                        .call(
+                                leader,
+                                "POST",
+                                "remove-member",
+                                Map.of("member", name),
+                                Duration.ofMinutes(1));
+        if (reply.statusOrZero() == 200) {
+            return new OperationResult(
+                    Outcome.DONE,
+                    "Success: " + name + " was removed, and its replication slots will be dropped");
+        }
+        return new OperationResult(
+                reply instanceof RestReply.NoResponse ? Outcome.UNKNOWN : Outcome.REFUSED,
+                "Failed: removal of %s by the leader %s (%s)"
+                        .formatted(name, leader.name(), reply.details()));
+    }
+
     /// The agent and PostgreSQL versions of a member, or the reason why they are unknown.
     public String versions(MemberStatus member) {
         RestReply reply = access.api().get(member, null);

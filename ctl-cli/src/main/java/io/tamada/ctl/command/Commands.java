@@ -33,6 +33,7 @@ public final class Commands {
         ALL.put("reinit", ReinitCommand::new);
         ALL.put("reload", ReloadCommand::new);
         ALL.put("remove", RemoveCommand::new);
+        ALL.put("remove-member", RemoveMemberCommand::new);
         ALL.put("remove-store-server", RemoveStoreServerCommand::new);
         ALL.put("restart", RestartCommand::new);
         ALL.put("resume", ResumeCommand::new);

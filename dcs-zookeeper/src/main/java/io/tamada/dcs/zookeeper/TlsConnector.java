@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.tamada.dcs.tls.TlsFailures;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -31,7 +32,9 @@ final class TlsConnector extends ChannelDuplexHandler {
     /// has become unreachable.
     @Nullable String problem() {
         Failure failure = latest.get();
-        return failure == null ? null : failure.server() + ": " + failure.problem();
+        return failure == null
+                ? null
+                : Objects.toString(failure.server(), "a server") + ": " + failure.problem();
     }
 
     @Override

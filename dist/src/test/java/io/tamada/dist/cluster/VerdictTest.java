@@ -49,6 +49,8 @@ class VerdictTest {
         assertThat(doctor.out()).contains("health: degraded", "no member can take over");
         assertThat(doctor.code()).isEqualTo(1);
 
+        assertThat(client.removeMember(standby.name()).message())
+                .contains("409", "is still a member");
         standby.stop();
         Verdicts.await(primary, State.DEGRADED, "member_missing");
         Eventually.await(
@@ -60,5 +62,13 @@ class VerdictTest {
                 .doesNotContain("| " + standby.name());
         assertThat(primary.rest().get("/metrics").body())
                 .containsPattern("tamada_cluster_health\\{[^}]*} 1\\n");
+
+        assertThat(cluster.ctl("remove-member", Cluster.SCOPE, standby.name(), "--force"))
+                .startsWith("Success");
+        assertThat(client.health().missing()).isEmpty();
+        Eventually.await(
+                "its slot is dropped",
+                () -> primary.query("SELECT count(*) FROM pg_replication_slots").equals("0"));
+        assertThat(client.removeMember(standby.name()).message()).contains("404");
     }
 }

@@ -27,7 +27,15 @@ public sealed interface LocalPostgres {
             boolean standbySignal,
             boolean backupLabel,
             @Nullable String lastFailure)
-            implements LocalPostgres {}
+            implements LocalPostgres {
+
+        /// Returns why the server is not running after an attempt to start it.
+        public String startFailure() {
+            return lastFailure == null
+                    ? "the server has exited; its log has the cause"
+                    : lastFailure;
+        }
+    }
 
     /// The postmaster is running but does not accept connections yet.
     ///

@@ -5,6 +5,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.StoreAnswer;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 
 /// The log lines that Patroni users alert on, with Patroni's exact text and level. They precede the
 /// agent's own line, which carries the rule ID.
@@ -60,7 +61,8 @@ final class CompatibleLog {
             case REWIND_FAILED, CLONE_AFTER_REWIND_FAILED ->
                     log.log(
                             Level.ERROR,
-                            "Failed to rewind from healthy primary: " + view.leaderName());
+                            "Failed to rewind from healthy primary: "
+                                    + Objects.toString(view.leaderName(), "unknown"));
             case PRE_PROMOTE_FAILED ->
                     log.log(
                             Level.WARNING,
@@ -71,7 +73,7 @@ final class CompatibleLog {
                     log.log(
                             Level.WARNING,
                             "My timeline "
-                                    + seen.postgres().timeline()
+                                    + Objects.toString(seen.postgres().timeline(), "unknown")
                                     + " is behind last known cluster timeline "
                                     + view.timeline());
             case START_CRASHED_PRIMARY, RELEASE_CRASHED, START_FAILED, DOWN_IN_PAUSE ->

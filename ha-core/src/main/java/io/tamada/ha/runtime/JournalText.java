@@ -48,13 +48,11 @@ final class JournalText {
 
     private static String postgres(LocalPostgres postgres) {
         return switch (postgres) {
-            case LocalPostgres.Primary p ->
-                    "primary at " + p.position() + " on timeline " + p.server().timeline();
+            case LocalPostgres.Primary p -> "primary at " + p.position() + timeline(p.server());
             case LocalPostgres.Standby s ->
                     "standby at "
                             + s.position()
-                            + " on timeline "
-                            + s.server().timeline()
+                            + timeline(s.server())
                             + (s.isStreaming() ? ", streaming" : ", not streaming");
             case LocalPostgres.Stopped s ->
                     (s.crashed() ? "crashed" : "stopped")
@@ -65,6 +63,10 @@ final class JournalText {
             case LocalPostgres.NoData(String problem) ->
                     problem == null ? "no data" : "data unreadable: " + problem;
         };
+    }
+
+    private static String timeline(LocalPostgres.Server server) {
+        return server.timeline() == null ? "" : " on timeline " + server.timeline();
     }
 
     private static String task(TaskView task) {

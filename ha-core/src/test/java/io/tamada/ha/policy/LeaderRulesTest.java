@@ -7,6 +7,7 @@ import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterStatus;
@@ -15,6 +16,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
@@ -193,6 +195,20 @@ class LeaderRulesTest {
         late.iLead();
         assertThat(retained(late)).doesNotContain("c");
         assertThat(retained(leader().config("member_slots_ttl", 0))).isEmpty();
+    }
+
+    @Test
+    void an_operator_ends_the_retention_of_a_member_that_left() {
+        Given g =
+                leader().without("c").request(new OperatorRequest.RemoveMember(MemberName.of("c")));
+        g.store(v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of("a", "b", "c"))));
+        g.iLead();
+        Turn accepted = g.turn();
+        accepted.answers(Rule.ACCEPT_REQUEST);
+        assertThat(retained(accepted.after().answered())).containsExactly("a", "b");
+        given().request(new OperatorRequest.RemoveMember(MemberName.of("c")))
+                .turn()
+                .answers(Rule.REFUSE_REQUEST);
     }
 
     @Test

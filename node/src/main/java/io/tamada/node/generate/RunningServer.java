@@ -58,7 +58,7 @@ record RunningServer(
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {
                 throw new SQLException(
                         "user '"
-                                + dsn.get("user")
+                                + one(statement, "SELECT current_user")
                                 + "' is not a superuser; connect as a superuser");
             }
             Map<String, String> parameters = parameters(statement);

@@ -100,7 +100,7 @@ final class OperatorEndpoint {
         return value == null ? Optional.of(false) : Values.bool(value);
     }
 
-    private Response asked(OperatorRequest request, Response done, String action, Duration atMost)
+    Response asked(OperatorRequest request, Response done, String action, Duration atMost)
             throws InterruptedException {
         CompletableFuture<Outcome> answer = node.request(request).toCompletableFuture();
         try {

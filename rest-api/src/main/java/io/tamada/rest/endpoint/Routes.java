@@ -73,8 +73,10 @@ public final class Routes implements AutoCloseable {
                 new Turns(1, review::previous));
         leadership(new SwitchoverEndpoint(node, store, bytesMax));
         member(operator, program);
+        Endpoint removal = new RemoveMemberEndpoint(node, store, operator, bytesMax)::post;
+        change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
         peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
-        otherMembers(node, operator, program, bytesMax);
+        otherMembers(node, operator, removal, program, bytesMax);
         read(
                 Operations.PATH + "{id}",
                 Operation.of("Returns the result of a command sent with `async=true`.")
@@ -394,7 +396,11 @@ public final class Routes implements AutoCloseable {
 
     /// Adds the routes that forward requests to other members.
     private void otherMembers(
-            HaNode node, OperatorEndpoint operator, HostProgram program, int bytesMax) {
+            HaNode node,
+            OperatorEndpoint operator,
+            Endpoint removal,
+            HostProgram program,
+            int bytesMax) {
         Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
         Map<String, Endpoint> ordering =
                 Map.of(
@@ -405,7 +411,9 @@ public final class Routes implements AutoCloseable {
                         "reload",
                         reloading(program),
                         "config-check",
-                        configCheck);
+                        configCheck,
+                        RemoveMemberEndpoint.PATH,
+                        removal);
         Map<String, Endpoint> actions = new HashMap<>();
         reading.forEach((action, endpoint) -> actions.put("GET " + action, endpoint));
         ordering.forEach((action, endpoint) -> actions.put("POST " + action, endpoint));

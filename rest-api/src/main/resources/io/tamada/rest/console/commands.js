@@ -89,6 +89,11 @@ export function commands(state, done) {
       }, true);
     },
 
+    remove: member => confirmed(`Remove ${member}`, [paragraph("Its replication slots are dropped. If it returns, it may need a new clone.")], "Remove", () => {
+      if (!state.live.leader) throw new Refused("Only the leader can remove a member, and there is none.");
+      return command(of({ name: state.live.leader }, "remove-member"), "POST", { member });
+    }, true),
+
     async config() {
       const before = await orNull(ask("/config"));
       if (before === null) return done("Could not read the configuration. Try again later.");

@@ -43,7 +43,9 @@ function missingCard(name, actions) {
   return make("li", { class: "member warn missing", "data-depth": 1 },
     make("div", { class: "card" },
       make("div", { class: "name" }, make("h3", {}, name)),
-      make("p", { class: "state" }, "missing")));
+      make("p", { class: "state" }, "missing"),
+      make("div", { class: "member-actions" },
+        make("button", { type: "button", "data-key": `Remove ${name}`, "aria-label": `Remove ${name}`, onclick: () => actions.remove(name) }, "Remove…"))));
 }
 
 function cardOf(member, depth, live, isSelf, verdict, actions) {

@@ -9,11 +9,13 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.PendingRequest;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.leader.LeaderState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
@@ -22,7 +24,8 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for operator requests to this member: restart, scheduled restart and reinitialize.
+/// Rules for operator requests to this member: restart, scheduled restart, reinitialize, and the
+/// removal of a missing member.
 public final class RequestRules {
 
     private static final Pattern VERSION = Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}");
@@ -50,6 +53,7 @@ public final class RequestRules {
             case OperatorRequest.CancelScheduledRestart() -> cancelSchedule(d, pending.id());
             case OperatorRequest.Reinitialize(_, boolean fromLeader) ->
                     reinitialize(d, view, fromLeader, pending.id());
+            case OperatorRequest.RemoveMember(MemberName name) -> remove(d, name, pending.id());
         };
     }
 
@@ -222,6 +226,14 @@ public final class RequestRules {
         return d.said(
                 new Decision.Begin(
                         Rule.REINITIALIZE, new PostgresTask.Reinitialize(source, fromLeader), id));
+    }
+
+    private static Decision remove(DecisionContext d, MemberName name, long id) {
+        if (d.seen.lease() == null) {
+            return refuse(d, id, Reason.FAILED, "only the leader can remove a member");
+        }
+        LeaderState.expires(d, SlotNames.of(name));
+        return done(d, id);
     }
 
     private static Decision refuse(DecisionContext d, long id, Reason reason, String text) {

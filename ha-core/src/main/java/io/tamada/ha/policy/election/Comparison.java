@@ -192,7 +192,11 @@ final class Comparison {
     /// Positions on different branches say nothing about each other, so the later promotion wins.
     private Finding onOtherBranch(MemberName peer, Answered a) {
         String theirs =
-                peer + " is on another branch, at " + a.position() + " of timeline " + a.timeline();
+                peer
+                        + " is on another branch, at "
+                        + a.position()
+                        + " of timeline "
+                        + a.lineage().timeline();
         if (a.lineage().timeline() < lineage.timeline()) {
             // The election that began the local timeline found every commit acknowledged until
             // then, and

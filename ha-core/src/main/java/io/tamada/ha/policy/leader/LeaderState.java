@@ -6,6 +6,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,13 @@ public record LeaderState(
     static void followsSource(DecisionContext d, boolean done) {
         LeaderState s = d.memory.leader;
         d.memory.leader = new LeaderState(s.failedPromotions, s.syncBeforeClaim, done, s.slotsSeen);
+    }
+
+    /// Ends the retention of an absent member's slot with the next status that is published.
+    public static void expires(DecisionContext d, String slot) {
+        Map<String, Long> seen = new HashMap<>(d.memory.leader.slotsSeen);
+        seen.put(slot, d.seen.now() - d.seen.settings().memberSlotsTtl().toNanos() - 1);
+        retains(d, seen);
     }
 
     static void retains(DecisionContext d, Map<String, Long> slots) {

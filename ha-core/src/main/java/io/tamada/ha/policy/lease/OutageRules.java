@@ -88,7 +88,7 @@ public final class OutageRules {
     private static Decision startAgain(DecisionContext d, LocalPostgres.Stopped stopped) {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.StartStandby _, var result)
                 && !result.succeeded()) {
-            return d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(stopped.lastFailure()));
+            return d.holdFor(RETRY, Rule.START_FAILED, stopped.startFailure());
         }
         AgentState.startsWithoutDcs(d);
         return d.begin(

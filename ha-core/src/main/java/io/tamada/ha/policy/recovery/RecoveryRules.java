@@ -134,7 +134,7 @@ public final class RecoveryRules {
                 Rule.START_FAILED,
                 d.seen.task() instanceof TaskView.Ended(_, TaskResult.Failed(String problem, _))
                         ? problem
-                        : String.valueOf(s.postgres().lastFailure()));
+                        : s.postgres().startFailure());
     }
 
     /// Delays the retry of a failed start, whatever woke the loop. The delay is longer after a
@@ -144,7 +144,7 @@ public final class RecoveryRules {
         Duration pause = d.memory.rewind instanceof RewindState.Failed ? d.loopWait() : RETRY;
         return failed == null || d.hasElapsed(failed, pause)
                 ? null
-                : d.holdFor(RETRY, Rule.START_FAILED, String.valueOf(s.postgres().lastFailure()));
+                : d.holdFor(RETRY, Rule.START_FAILED, s.postgres().startFailure());
     }
 
     // ---- holding the lease

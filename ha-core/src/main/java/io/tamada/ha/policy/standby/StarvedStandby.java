@@ -120,7 +120,8 @@ public final class StarvedStandby {
         String source =
                 switch (standby.upstream()) {
                     case Upstream.Member(MemberName name, _) -> name.value();
-                    case Upstream.Remote(StandbyCluster remote) -> String.valueOf(remote.host());
+                    case Upstream.Remote(StandbyCluster remote) ->
+                            remote.host() == null ? "the source cluster" : remote.host();
                     case null, default -> "the leader";
                 };
         String error = seen.health().replicationError();

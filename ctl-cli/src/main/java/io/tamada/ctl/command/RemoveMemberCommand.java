@@ -1,0 +1,56 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.MemberOperations;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "remove-member",
+        description = {
+            "Removes a missing member without waiting for member_slots_ttl.",
+            "Its replication slots are dropped, so it may need a new clone if it returns."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl remove-member batman pg2"})
+final class RemoveMemberCommand extends CtlCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
+    private String cluster = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "MEMBER",
+            description = "Member name, as shown below the table of list.")
+    private String member = "";
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--force", description = "Do not ask for confirmation.")
+    private boolean force;
+
+    RemoveMemberCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        if (!force
+                && !ctl.dialogue()
+                        .confirm("Remove " + member + " and drop its replication slots?")) {
+            throw new CtlError.Aborted();
+        }
+        OperationResult result =
+                new MemberOperations(ctl.access(ctl.openGroup(cluster, group))).remove(member);
+        if (!result.isSuccess()) {
+            throw new CtlError(result.message());
+        }
+        return report(result);
+    }
+}

@@ -1,0 +1,99 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.SlotNames;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/// Removes a missing member: the leader stops keeping its slots, and all members then drop them.
+final class RemoveMemberEndpoint {
+
+    static final String PATH = "remove-member";
+
+    private static final Duration VIEW_WAIT = Duration.ofMillis(500);
+
+    private final HaNode node;
+    private final StoreCommands store;
+    private final OperatorEndpoint operator;
+    private final int bytesMax;
+
+    RemoveMemberEndpoint(
+            HaNode node, StoreCommands store, OperatorEndpoint operator, int bytesMax) {
+        this.node = node;
+        this.store = store;
+        this.operator = operator;
+        this.bytesMax = bytesMax;
+    }
+
+    static Operation operation() {
+        return Operation.of(
+                        "Removes a missing member, whose replication slots are then dropped. Only the leader accepts it.")
+                .body("`member`.")
+                .answers(200, "Removed.")
+                .answers(400, "The body does not name a member.")
+                .answers(404, "No member of this name is missing.")
+                .answers(409, "The member still has its key, or a permanent slot has its name.")
+                .answers(
+                        503, "This member is not the leader or is busy, or the result is unknown.");
+    }
+
+    Response post(Request request) throws InterruptedException {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body) ->
+                    body.get("member") instanceof String name
+                                    && !name.isBlank()
+                                    && !name.equals(MemberName.RESERVED)
+                            ? remove(MemberName.of(name))
+                            : Response.text(400, "member: must be the name of a member");
+        };
+    }
+
+    private Response remove(MemberName name) throws InterruptedException {
+        HaStatus status = node.clusterStatus(VIEW_WAIT);
+        ClusterView view = status.view();
+        String slot = SlotNames.of(name);
+        if (view == null || !status.storeReachable()) {
+            return Response.text(503, "The DCS is unreachable; nothing was changed");
+        }
+        if (view.members().keySet().stream().map(SlotNames::of).anyMatch(slot::equals)) {
+            return Response.text(
+                    409,
+                    name
+                            + " is still a member; stop its agent, and wait until its key has left the DCS");
+        }
+        if (status.settings().permanentSlots().get(slot) instanceof SlotDefinition.Physical) {
+            return Response.text(
+                    409,
+                    "%s has a permanent slot; delete slots.%s from the dynamic configuration"
+                            .formatted(name, slot));
+        }
+        Predicate<ClusterView> removed = seen -> !seen.status().retainSlots().contains(slot);
+        if (removed.test(view)) {
+            return Response.text(404, "No member named " + name + " is missing");
+        }
+        Duration timeout = status.settings().timings().retryTimeout();
+        Response done = Response.text(200, name + " was removed");
+        Response answer =
+                operator.asked(new OperatorRequest.RemoveMember(name), done, PATH, timeout);
+        if (answer.status() != done.status()) {
+            return answer;
+        }
+        store.awaitSeen(removed, timeout);
+        ClusterView after = node.status().view();
+        return after != null && removed.test(after)
+                ? done
+                : Response.text(
+                        503,
+                        "The DCS does not show the removal of "
+                                + name
+                                + " yet; check with tamadactl list");
+    }
+}
