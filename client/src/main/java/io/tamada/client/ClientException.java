@@ -19,7 +19,8 @@ public class ClientException extends RuntimeException {
         super(message, cause);
     }
 
-    /// The configuration is invalid or incomplete. The call fails again until it is corrected.
+    /// The configuration is invalid or incomplete, or the DCS rejects its credentials. The call
+    /// fails again until it is corrected.
     public static final class InvalidConfiguration extends ClientException {
 
         private static final long serialVersionUID = 1L;

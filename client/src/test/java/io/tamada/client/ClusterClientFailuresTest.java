@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.client.jdbc.PrimaryDataSource;
+import io.tamada.dcs.AccessDenial;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -13,6 +14,7 @@ import io.tamada.testkit.InMemoryStore;
 import io.tamada.testkit.StoreNetwork;
 import io.tamada.testkit.Waiter;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
@@ -30,7 +32,8 @@ class ClusterClientFailuresTest {
 
         @Override
         public List<StoreSetting> settings() {
-            return List.of(StoreSetting.of("state", StoreSetting.Kind.TEXT, "up, down or wrong"));
+            return List.of(
+                    StoreSetting.of("state", StoreSetting.Kind.TEXT, "up, down, denied or wrong"));
         }
 
         @Override
@@ -46,6 +49,19 @@ class ClusterClientFailuresTest {
                                     context.timings().ttl(),
                                     Waiter.sleeping(context.time()),
                                     StoreNetwork.PERFECT);
+            if ("denied".equals(state)) {
+                store.close();
+                AccessDenial denial = new AccessDenial();
+                denial.record("wrong password");
+                return (DistributedConfigStore)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {DistributedConfigStore.class},
+                                (_, method, arguments) ->
+                                        method.getName().equals("problems")
+                                                ? denial.problems()
+                                                : method.invoke(store, arguments));
+            }
             if ("down".equals(state)) {
                 store.close();
             }
@@ -81,6 +97,15 @@ class ClusterClientFailuresTest {
             assertThatThrownBy(client::state)
                     .isInstanceOf(ClientException.InvalidConfiguration.class)
                     .hasCauseInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void aRejectedLoginIsNotAnOutage() {
+        try (ClusterClient client = open("denied")) {
+            assertThatThrownBy(client::state)
+                    .isInstanceOf(ClientException.InvalidConfiguration.class)
+                    .hasMessageContaining("wrong password; check the credentials");
         }
     }
 

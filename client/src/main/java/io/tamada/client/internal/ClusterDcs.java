@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
+import io.tamada.dcs.AccessDenial;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
@@ -11,6 +12,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -115,16 +117,25 @@ public final class ClusterDcs implements AutoCloseable {
         try {
             return switch (store(number).read(deadline())) {
                 case ReadResult.Seen(var view) -> GroupView.of(number, view);
-                case ReadResult.Unknown(String problem) ->
-                        throw new ClientException.Unavailable(
-                                "Could not read the DCS: %s. Check that it is running, and check its address in %s"
-                                        .formatted(problem, inputNames().dcsAddress()),
-                                new IOException(problem));
+                case ReadResult.Unknown(String problem) -> throw unreadable(store(number), problem);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException.Interrupted(e);
         }
+    }
+
+    private ClientException unreadable(DistributedConfigStore store, String problem) {
+        for (Problem each : store.problems()) {
+            if (each.code().equals(AccessDenial.CODE)) {
+                return new ClientException.InvalidConfiguration(
+                        "Could not read the DCS: " + each.text(), new IOException(problem));
+            }
+        }
+        return new ClientException.Unavailable(
+                "Could not read the DCS: %s. Check that it is running, and check its address in %s"
+                        .formatted(problem, inputNames().dcsAddress()),
+                new IOException(problem));
     }
 
     /// Subscribes to change notifications for the addressed group.

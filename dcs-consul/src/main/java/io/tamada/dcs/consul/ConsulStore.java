@@ -1,5 +1,6 @@
 package io.tamada.dcs.consul;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsCapabilities;
@@ -13,6 +14,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,7 @@ final class ConsulStore implements KeyValueStore {
     private final ConsulWatch watch;
     private final ConsistencyMode readMode;
     private final @Nullable ServiceRegistration service;
+    private final AccessDenial denial = new AccessDenial();
     private volatile boolean closed;
 
     /// @param sessionName the display name of this client's sessions
@@ -78,7 +81,7 @@ final class ConsulStore implements KeyValueStore {
         if (closed) {
             return new Range.Unknown(CLOSED);
         }
-        return switch (agent.tree(keys.prefix(), readMode, by)) {
+        return switch (recorded(agent.tree(keys.prefix(), readMode, by))) {
             case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered when answered.status() == 404 -> empty(by);
             case Answer.Answered<List<Value>> answered -> {
@@ -90,10 +93,16 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
+    private <T> Answer<T> recorded(Answer<T> read) {
+        denial.record(
+                read instanceof Answer.Answered<T> a && a.status() == 403 ? a.problem() : null);
+        return read;
+    }
+
     /// Consul omits keys that the token cannot read from a list, so a hidden cluster looks like a
     /// missing one. A request for a single key distinguishes the two.
     private Range empty(Deadline by) throws InterruptedException {
-        return switch (agent.key(keys.prefix(), readMode, by)) {
+        return switch (recorded(agent.key(keys.prefix(), readMode, by))) {
             case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answer.Answered<List<Value>> answered ->
                     answered.status() == 404
@@ -283,7 +292,11 @@ final class ConsulStore implements KeyValueStore {
 
     @Override
     public List<Problem> problems() {
-        return service == null ? List.of() : service.problems();
+        List<Problem> all = new ArrayList<>(denial.problems());
+        if (service != null) {
+            all.addAll(service.problems());
+        }
+        return all;
     }
 
     @Override

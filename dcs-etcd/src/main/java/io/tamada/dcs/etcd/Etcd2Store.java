@@ -1,5 +1,6 @@
 package io.tamada.dcs.etcd;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
@@ -22,6 +23,7 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -60,6 +62,7 @@ final class Etcd2Store implements DistributedConfigStore {
     private final Etcd2Watch watch;
     private final KeyPaths paths;
     private final OwnName self;
+    private final AccessDenial denial = new AccessDenial();
     private final ClusterDecoder decoder = new ClusterDecoder();
     private volatile Duration ttl;
 
@@ -89,8 +92,18 @@ final class Etcd2Store implements DistributedConfigStore {
     // ---- keys
 
     @Override
+    public List<Problem> problems() {
+        return denial.problems();
+    }
+
+    @Override
     public ReadResult read(Deadline by) throws InterruptedException {
-        return switch (http.read(Etcd2Http.keys(paths.base()), EVERYTHING, by)) {
+        Etcd2Reply reply = http.read(Etcd2Http.keys(paths.base()), EVERYTHING, by);
+        denial.record(
+                reply instanceof Answered a && (a.status() == 401 || a.status() == 403)
+                        ? a.problem()
+                        : null);
+        return switch (reply) {
             case Etcd2Reply.NoResponse(String problem, _) -> new ReadResult.Unknown(problem);
             case Answered answered when answered.error() == Etcd2Reply.NO_SUCH_KEY ->
                     new ReadResult.Seen(decoder.decode(List.of()));

@@ -16,6 +16,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.etcd.Etcd3Wire.Repeat;
@@ -26,6 +27,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -57,6 +59,7 @@ final class Etcd3Store implements KeyValueStore {
     private final Keys keys;
     private final KeyCache cache = new KeyCache();
     private final Etcd3Watch watch;
+    private final AccessDenial denial = new AccessDenial();
 
     Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
         this.wire = wire;
@@ -82,7 +85,14 @@ final class Etcd3Store implements KeyValueStore {
                 RangeRequest.newBuilder().setKey(keys.first()).setRangeEnd(keys.end()).build();
         long known = cache.known();
         long askedAt = wire.time().nanos();
-        return switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
+        Reply<RangeResponse> reply =
+                wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by);
+        denial.record(
+                reply instanceof Reply.Denied<RangeResponse>(var status, String problem)
+                                && EtcdAuthentication.isDenial(status)
+                        ? problem
+                        : null);
+        return switch (reply) {
             case Reply.Answered<RangeResponse>(RangeResponse answer) -> {
                 List<Entry> entries = keys.entries(answer.getKvsList());
                 if (!cache.read(entries, answer.getHeader().getRevision(), known, askedAt)) {
@@ -93,6 +103,11 @@ final class Etcd3Store implements KeyValueStore {
             case Reply.Denied<RangeResponse>(_, String problem) -> new Range.Unknown(problem);
             case Reply.NoResponse<RangeResponse>(String problem) -> new Range.Unknown(problem);
         };
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return denial.problems();
     }
 
     @Override

@@ -93,6 +93,15 @@ final class EtcdAuthentication {
         return new Signed(withToken(channel));
     }
 
+    /// Whether a valid read failed because of the login or its roles. A wrong password and a
+    /// missing user name are invalid arguments to etcd.
+    static boolean isDenial(Status status) {
+        return switch (status.getCode()) {
+            case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
+            default -> false;
+        };
+    }
+
     static boolean requiresAuthentication(Status status) {
         return status.getDescription() != null
                 && AUTHENTICATION_REQUIRED.contains(status.getDescription());

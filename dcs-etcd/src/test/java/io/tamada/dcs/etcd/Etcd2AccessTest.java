@@ -2,6 +2,7 @@ package io.tamada.dcs.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -10,6 +11,7 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
@@ -139,6 +141,8 @@ class Etcd2AccessTest {
         assertThat(((ReadResult.Unknown) refused).problem())
                 .contains("401")
                 .doesNotContain("close-sesame");
+        assertThat(wrong.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(store.problems()).isEmpty();
 
         wrong.reload(
                 ConfigDocument.of(

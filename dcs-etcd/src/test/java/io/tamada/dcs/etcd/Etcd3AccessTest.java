@@ -3,6 +3,7 @@ package io.tamada.dcs.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
@@ -11,6 +12,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.server.EtcdServer;
@@ -176,10 +178,12 @@ class Etcd3AccessTest {
         assertThat(((Range.Unknown) range).problem())
                 .contains("authentication failed")
                 .doesNotContain("close-sesame");
+        assertThat(store.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
         assertThat(store.put("config", "{}", Precondition.whatever(), null, soon()))
                 .isNotInstanceOf(WriteResult.Applied.class);
         Etcd3Store nobody = store(server, Map.of());
         assertThat(nobody.range(soon())).isInstanceOf(Range.Unknown.class);
+        assertThat(nobody.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import okhttp3.Call;
@@ -48,6 +49,7 @@ final class Api implements AutoCloseable {
     private final KubernetesSettings settings;
     private final Credentials credentials;
     private final Servers servers;
+    private final AtomicReference<@Nullable String> denial = new AtomicReference<>();
     private final DeduplicatingErrorLog errorLog = new DeduplicatingErrorLog();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final OkHttpClient client;
@@ -215,7 +217,13 @@ final class Api implements AutoCloseable {
         return answered;
     }
 
-    private static Answer told(Answer.Answered answered, String message) {
+    /// Returns the last authentication or permission error since the previous call; null for none.
+    @Nullable String takeDenial() {
+        return denial.getAndSet(null);
+    }
+
+    private Answer told(Answer.Answered answered, String message) {
+        denial.set(message);
         return new Answer.Answered(answered.status(), Map.of("message", message), answered.pause());
     }
 

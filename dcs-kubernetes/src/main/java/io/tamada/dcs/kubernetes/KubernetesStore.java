@@ -1,5 +1,6 @@
 package io.tamada.dcs.kubernetes;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.ClusterCodec;
 import io.tamada.dcs.ClusterDecoder;
 import io.tamada.dcs.KeyPaths;
@@ -55,6 +56,7 @@ final class KubernetesStore implements DistributedConfigStore {
     private final Layout layout;
     private final OwnName member;
     private final Api api;
+    private final AccessDenial denial = new AccessDenial();
     private final KubeObjects objects;
     private final KubeObjects pods;
     private final LeaderClock clock;
@@ -129,10 +131,12 @@ final class KubernetesStore implements DistributedConfigStore {
     @Override
     public ReadResult read(Deadline by) throws InterruptedException {
         api.findServers(by);
+        var _ = api.takeDenial();
         String problem = pods.list(by);
         if (problem == null) {
             problem = objects.list(by);
         }
+        denial.record(problem == null ? null : api.takeDenial());
         return problem == null
                 ? new ReadResult.Seen(decoder.decode(entries()))
                 : new ReadResult.Unknown(problem);
@@ -155,7 +159,9 @@ final class KubernetesStore implements DistributedConfigStore {
 
     @Override
     public List<Problem> problems() {
-        return Stream.concat(leadership.problems().stream(), routing.problems().stream()).toList();
+        return Stream.of(denial.problems(), leadership.problems(), routing.problems())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<Entry> entries() {

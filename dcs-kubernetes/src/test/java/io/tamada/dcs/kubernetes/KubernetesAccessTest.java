@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.LeaseGrant;
@@ -15,6 +16,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.KubernetesServer;
 import io.tamada.testkit.ManualTime;
@@ -124,6 +126,7 @@ class KubernetesAccessTest extends OnApiServer {
         Files.writeString(namespace.account().resolve("token"), "expired");
         DistributedConfigStore other = open(namespace, null);
         assertThat(problem(other)).contains("rejected the service account's token");
+        assertThat(other.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
         server().renewToken(namespace.name(), namespace.account(), Duration.ofHours(1));
         assertThat(problem(other)).isEqualTo("none");
     }

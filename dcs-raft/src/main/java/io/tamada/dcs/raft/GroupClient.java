@@ -102,6 +102,11 @@ final class GroupClient implements RaftRequestSender {
         return new Reply.Failed("DCS unreachable: " + problem);
     }
 
+    @Override
+    public @Nullable String denial() {
+        return caller.wrongPassword();
+    }
+
     /// Sends a request to one node, without retries.
     @Nullable Reply askOne(Address node, RaftRequest ask, int millis) throws InterruptedException {
         return remote(node, ask, millis).reply;

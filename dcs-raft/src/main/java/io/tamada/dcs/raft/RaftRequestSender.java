@@ -1,6 +1,7 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.ha.time.Deadline;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the Raft leader.
 @FunctionalInterface
@@ -8,4 +9,9 @@ interface RaftRequestSender {
 
     /// Returns the leader's response, or [Reply.Failed] if there was none by the deadline.
     Reply ask(RaftRequest ask, Deadline by) throws InterruptedException;
+
+    /// Returns the error if the nodes reject the password of this client; otherwise null.
+    default @Nullable String denial() {
+        return null;
+    }
 }

@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.raft.machine.Command;
@@ -13,6 +14,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -40,6 +42,7 @@ final class RaftStore implements KeyValueStore {
     private final RaftRequestSender client;
     private final KeyPaths paths;
     private final ChangeWatch watch;
+    private final AccessDenial denial = new AccessDenial();
     private final AutoCloseable group;
     private volatile boolean closed;
 
@@ -57,8 +60,15 @@ final class RaftStore implements KeyValueStore {
     }
 
     @Override
+    public List<Problem> problems() {
+        return denial.problems();
+    }
+
+    @Override
     public Range range(Deadline by) throws InterruptedException {
-        return switch (ask(new RaftRequest.Range(paths.prefix()), by)) {
+        Reply reply = ask(new RaftRequest.Range(paths.prefix()), by);
+        denial.record(reply instanceof Reply.Failed ? client.denial() : null);
+        return switch (reply) {
             case Reply.Entries(List<KvEntry> entries) -> new Range.Seen(relative(entries));
             case Reply.Failed(String problem) -> new Range.Unknown(problem);
             case Reply.Decided _,

@@ -16,6 +16,7 @@ import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +135,11 @@ class RaftFaultsTest {
             try (RaftStore stranger = group.client("guess");
                     RaftStore nobody = group.client("")) {
                 assertThat(stranger.range(in(1))).isInstanceOf(Range.Unknown.class);
+                Eventually.await(
+                        "the password is named",
+                        () ->
+                                stranger.range(in(1)) instanceof Range.Unknown
+                                        && !stranger.problems().isEmpty());
                 assertThat(stranger.put("a", "mine", Precondition.whatever(), null, in(1)))
                         .isInstanceOf(WriteResult.Unknown.class);
                 assertThat(nobody.range(in(1))).isInstanceOf(Range.Unknown.class);

@@ -53,6 +53,11 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         return new Answer(Code.CONNECTIONLOSS, null, false, reason);
     }
 
+    /// The request was not sent because the server rejected the login.
+    static Answer rejected() {
+        return new Answer(Code.AUTHFAILED, null, false);
+    }
+
     /// Converts this result for a connection whose session owns no keys.
     Answer withoutSession() {
         return code == Code.SESSIONMOVED ? new Answer(Code.CONNECTIONLOSS, null, sent) : this;
@@ -60,6 +65,11 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
 
     boolean isOk() {
         return code == Code.OK;
+    }
+
+    /// True if the server rejected the credentials, or their permissions do not suffice.
+    boolean isDenial() {
+        return cause() == Code.AUTHFAILED || IN_ITSELF.contains(cause());
     }
 
     /// True if it is unknown whether the request was applied.
@@ -80,6 +90,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         return switch (cause()) {
             case CONNECTIONLOSS -> disconnection;
             case OPERATIONTIMEOUT -> "request timed out";
+            case AUTHFAILED -> "ZooKeeper rejected the credentials in zookeeper.auth_data";
             case NOAUTH ->
                     "permission denied: zookeeper.auth_data does not satisfy the ACL of the key";
             default -> "ZooKeeper returned " + cause();

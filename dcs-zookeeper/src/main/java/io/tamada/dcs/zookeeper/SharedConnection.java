@@ -35,7 +35,7 @@ final class SharedConnection implements AutoCloseable {
 
     /// Only this handle's events are processed. A replaced handle may still report connection
     /// events.
-    private @Nullable Handle newest;
+    private volatile @Nullable Handle newest;
 
     /// The newest handle while it is connected; otherwise null.
     private @Nullable ZooKeeper connection;
@@ -132,6 +132,11 @@ final class SharedConnection implements AutoCloseable {
         }
     }
 
+    private boolean isRejected() {
+        ZooKeeper last = newest;
+        return last != null && last.getState() == ZooKeeper.States.AUTH_FAILED;
+    }
+
     /// Executes the operations atomically.
     Answer multi(List<Op> operations, Deadline by) throws InterruptedException {
         return asked(connection -> Calls.multi(connection, operations, by), by);
@@ -152,7 +157,9 @@ final class SharedConnection implements AutoCloseable {
         while (true) {
             ZooKeeper now = connected(by);
             if (now == null) {
-                return Answer.unsent(dialer.explain(Answer.NO_SERVER));
+                return isRejected()
+                        ? Answer.rejected()
+                        : Answer.unsent(dialer.explain(Answer.NO_SERVER));
             }
             long before = answers;
             Answer answer = call.over(now).withoutSession();

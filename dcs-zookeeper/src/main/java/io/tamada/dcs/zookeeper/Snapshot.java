@@ -1,9 +1,11 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.ha.dcs.DcsKey;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ final class Snapshot {
 
     private final Layout layout;
     private final SharedConnection work;
+    private final AccessDenial denial = new AccessDenial();
     private volatile List<String> members = List.of();
 
     Snapshot(Layout layout, SharedConnection work) {
@@ -37,6 +40,10 @@ final class Snapshot {
         return List.copyOf(keys);
     }
 
+    List<Problem> problems() {
+        return denial.problems();
+    }
+
     Range read(Deadline by) throws InterruptedException {
         while (true) {
             List<String> guess = members;
@@ -46,6 +53,7 @@ final class Snapshot {
             reads.add(Op.getChildren(layout.members()));
             keys.forEach(key -> reads.add(Op.getData(layout.path(key))));
             Answer answer = work.read(layout.base(), reads, by);
+            denial.record(answer.isDenial() ? answer.problem() : null);
             List<OpResult> results = Node.results(answer);
             if (results == null) {
                 return new Range.Unknown(answer.problem());

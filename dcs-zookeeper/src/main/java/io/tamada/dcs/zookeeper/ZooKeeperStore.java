@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -62,6 +63,11 @@ final class ZooKeeperStore implements KeyValueStore {
     @Override
     public Range range(Deadline by) throws InterruptedException {
         return closed ? new Range.Unknown(CLOSED) : snapshot.read(by);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return snapshot.problems();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tamada.dcs.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tamada.dcs.AccessDenial;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
@@ -11,6 +12,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.Eventually;
@@ -116,9 +118,29 @@ class ZooKeeperAccessTest {
                 List.of(section, withPassword(section, "wrong"))) {
             ZooKeeperStore stranger = store(other);
             awaitNotAuthorised(stranger);
+            assertThat(stranger.problems())
+                    .extracting(Problem::code)
+                    .containsExactly(AccessDenial.CODE);
             assertThat(stranger.put("config", "{}", Precondition.absent(), null, soon()))
                     .isInstanceOf(WriteResult.Refused.class);
         }
+    }
+
+    @Test
+    void a_rejected_login_is_not_an_outage() throws Exception {
+        ZooKeeperServer server =
+                closing(ZooKeeperServer.single(folder("server"))).start().serving();
+        ZooKeeperStore store =
+                store(
+                        Map.of(
+                                "hosts",
+                                "127.0.0.1:" + server.port(),
+                                "auth_data",
+                                Map.of("nonsense", "x")));
+        Eventually.await(
+                "the login is named", () -> problem(store).contains("rejected the credentials"));
+        assertThat(problem(store)).contains("rejected the credentials");
+        assertThat(store.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
     }
 
     @Test

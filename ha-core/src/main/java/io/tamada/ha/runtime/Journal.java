@@ -8,7 +8,6 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -145,8 +144,7 @@ final class Journal {
     }
 
     private static <T> List<T> newest(Deque<T> from, int most) {
-        List<T> all = new ArrayList<>(from);
-        return List.copyOf(all.subList(Math.max(0, all.size() - most), all.size()));
+        return from.reversed().stream().limit(most).toList().reversed();
     }
 
     synchronized Map<String, Long> counts() {

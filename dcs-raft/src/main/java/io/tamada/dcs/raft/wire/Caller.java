@@ -26,6 +26,7 @@ public final class Caller implements AutoCloseable {
     private final long idleTimeoutNanos;
     private final Map<Address, Channel> channels = new ConcurrentHashMap<>();
     private volatile Consumer<Address> connected = _ -> {};
+    private volatile @Nullable String wrongPassword;
     private volatile boolean closed;
 
     /// Receives the result of a request. Exactly one method is called, once, on any thread.
@@ -83,6 +84,12 @@ public final class Caller implements AutoCloseable {
 
     private Channel channel(Address to) {
         return channels.computeIfAbsent(to, Channel::new);
+    }
+
+    /// Returns the error of a handshake that failed on the password; null if none has since the
+    /// last one that succeeded.
+    public @Nullable String wrongPassword() {
+        return wrongPassword;
     }
 
     /// Whether this caller is closed.
@@ -214,6 +221,7 @@ public final class Caller implements AutoCloseable {
         private void establish() {
             try {
                 List<Call> overdue = adopt(network.connect(to, connectMillis));
+                wrongPassword = null;
                 overdue.forEach(
                         call -> call.failed(false, to + " is not keeping up with requests"));
                 if (!closed) {
@@ -257,6 +265,9 @@ public final class Caller implements AutoCloseable {
             String context = "cannot connect to " + to;
             String problem = context + ": " + Rejections.reason(cause);
             rejections.log(context, cause);
+            if (cause instanceof WrongPasswordException) {
+                wrongPassword = problem;
+            }
             List<Call> failed;
             synchronized (this) {
                 connecting = false;

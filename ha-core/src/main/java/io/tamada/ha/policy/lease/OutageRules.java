@@ -175,7 +175,8 @@ public final class OutageRules {
             if (answer instanceof Consent.Accepted || (member.equals(d.me()) && !majority)) {
                 consents++;
             } else {
-                d.because("failsafe mode: " + member + " did not consent: " + answer);
+                String why = answer instanceof Consent.Denied(String reason) ? reason : "not asked";
+                d.because("failsafe mode: " + member + " did not consent: " + why);
             }
         }
         return consents >= (majority ? list.majority() : list.members().size());
