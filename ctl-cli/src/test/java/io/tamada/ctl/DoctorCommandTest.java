@@ -44,6 +44,21 @@ class DoctorCommandTest {
     }
 
     @Test
+    void everyAlarmOfAMemberEndsWith1() {
+        bench.api("pg0")
+                .answer(
+                        "GET /health",
+                        200,
+                        """
+                        {"state":"running","role":"primary","xlog":{"location":50331744},
+                         "tamada":{"alarms":[{"code":"x","severity":"warning","message":"a callback failed"}]}}
+                        """);
+        Bench.Ran ran = bench.run("doctor");
+        assertThat(ran.out()).contains("problem  pg0: a callback failed", "health: degraded");
+        assertThat(ran.code()).isEqualTo(1);
+    }
+
+    @Test
     void aClusterThatIsIll() {
         bench.key("status", "{\"optime\":5368709120,\"slots\":{\"report\":16777216}}")
                 .key("config", "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}")

@@ -61,6 +61,7 @@ public final class FakeNode implements HaNode {
             _ -> CompletableFuture.completedFuture(new OperatorRequest.Outcome.Done());
     volatile FailsafeReply failsafeReply = new FailsafeReply.Off();
     volatile Runnable onWake = this::look;
+    volatile Runnable onForward = () -> {};
 
     public FakeNode() {
         status = Statuses.primary().at(time).build();
@@ -152,6 +153,7 @@ public final class FakeNode implements HaNode {
         public Reply forward(
                 Peer to, String method, String path, @Nullable String body, Deadline by) {
             relayed.add(to.name() + " " + method + " " + path + " " + body);
+            onForward.run();
             String document = documents.get(to.name() + path);
             if (document != null) {
                 return new Reply.Answered(200, "application/json", document);

@@ -83,6 +83,22 @@ class VerdictTest {
     }
 
     @Test
+    void aScrapeDoesNotWaitForAnUnreachableMember() throws IOException {
+        assertThat(get("/verdict")).contains("\"state\": \"healthy\"");
+        CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        node.onForward = timedOut::join;
+        node.documents.clear();
+        node.time.advance(Duration.ofSeconds(15));
+        assertThat(get("/metrics")).containsPattern("tamada_cluster_health\\{.*} 0");
+        node.time.advance(Duration.ofHours(1));
+        assertThat(get("/metrics"))
+                .contains("patroni_primary")
+                .doesNotContain("tamada_cluster_health");
+        timedOut.complete(true);
+        assertThat(get("/verdict")).contains("\"state\": \"degraded\"");
+    }
+
+    @Test
     void anOldPositionIsNotMistakenForLag() throws IOException {
         node.documents.put("pg1/health", STANDBY.formatted(1));
         node.documents.put("pg1/patroni", STANDBY.formatted(END));

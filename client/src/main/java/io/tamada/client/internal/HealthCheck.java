@@ -134,9 +134,10 @@ public record HealthCheck(
         }
     }
 
+    /// Scripts rely on exit code 1 for every alarm that a member raises, whatever its severity.
     private static Verdict verdict(ClusterHealth.Reason reason) {
         Alarm alarm = reason.alarm();
-        return alarm.severity() == Alarm.Severity.CRITICAL
+        return reason.raised() || alarm.severity() == Alarm.Severity.CRITICAL
                 ? Verdict.problem(reason.about(), alarm.message(), alarm.remedy())
                 : Verdict.warning(reason.about(), alarm.message(), alarm.remedy());
     }

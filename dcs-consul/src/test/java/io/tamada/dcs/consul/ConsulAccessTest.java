@@ -122,6 +122,10 @@ class ConsulAccessTest {
             assertThat(session).isInstanceOf(SessionResult.Lost.class);
             assertThat(session.toString()).contains("consul.token").doesNotContain("wr0ng");
             assertThat(problem(stranger)).contains("consul.token");
+            assertThat(stranger.problems())
+                    .singleElement()
+                    .asString()
+                    .contains("dcs_access_denied");
             stranger.reload(ConfigDocument.of(with(server, Map.of("token", master))));
             works(stranger);
         }

@@ -41,7 +41,8 @@ public record ClusterHealth(
     /// An alarm that a member has raised, or one that shows only when all members are compared.
     ///
     /// @param member whom it concerns; null for the whole cluster
-    public record Reason(@Nullable String member, Alarm alarm) {
+    /// @param raised whether that member has raised it
+    public record Reason(@Nullable String member, Alarm alarm, boolean raised) {
 
         /// Returns the member's name, or `cluster`.
         public String about() {

@@ -124,7 +124,7 @@ public final class HealthReasons {
     private void member(MemberStatus member) {
         MemberName name = member.name();
         MemberReport report = facts.report(name);
-        facts.alarms(member).forEach(alarm -> found.add(new Reason(name.value(), alarm)));
+        facts.alarms(member).forEach(alarm -> found.add(new Reason(name.value(), alarm, true)));
         if (report.problem() != null) {
             add(
                     name,
@@ -184,8 +184,8 @@ public final class HealthReasons {
         found.add(
                 new Reason(
                         name,
-                        MISSING.problem("is missing: its key has left the DCS", remedy)
-                                .since(null)));
+                        MISSING.problem("is missing: its key has left the DCS", remedy).since(null),
+                        false));
     }
 
     /// A pause and an unreachable DCS are reasons of their own.
@@ -206,7 +206,8 @@ public final class HealthReasons {
         found.add(
                 new Reason(
                         member == null ? null : member.value(),
-                        code.problem(message, remedy).since(null)));
+                        code.problem(message, remedy).since(null),
+                        false));
     }
 
     private String why(MemberName member) {

@@ -12,10 +12,13 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +26,22 @@ import org.jspecify.annotations.Nullable;
 /// concurrent requests share one result.
 final class HealthSurvey {
 
-    /// Short, because a scrape of the metrics waits for it.
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long VALID_NANOS = Duration.ofMillis(500).toNanos();
+
+    /// Enough for members that respond at once.
+    private static final Duration BRIEF_WAIT = Duration.ofMillis(250);
+
+    /// Longer than the usual scrape intervals.
+    private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
     private record Result(ClusterHealth health, long atNanos) {}
 
     private final HaNode node;
     private final Function<HaStatus, MemberReport> own;
-    private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable Result last;
+    private @Nullable CompletableFuture<Result> newest;
+    private volatile @Nullable Result last;
 
     /// @param own gives the report of this member
     HealthSurvey(HaNode node, Function<HaStatus, MemberReport> own) {
@@ -43,19 +51,41 @@ final class HealthSurvey {
 
     /// Waits for at most two rounds of requests.
     ClusterHealth health() throws InterruptedException {
-        lock.lockInterruptibly();
         try {
-            if (last == null || node.time().nanos() - last.atNanos() >= VALID_NANOS) {
-                ClusterHealth health = ClusterHealth.of(facts(node.status()));
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
-                }
-                last = new Result(health, node.time().nanos());
-            }
-            return last.health();
-        } finally {
-            lock.unlock();
+            return survey().get().health();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
+    }
+
+    /// Does not wait for an unreachable member, but returns the previous verdict while the survey
+    /// goes on; null if there is no recent one.
+    @Nullable ClusterHealth recent() throws InterruptedException {
+        try {
+            return survey().get(BRIEF_WAIT.toNanos(), TimeUnit.NANOSECONDS).health();
+        } catch (ExecutionException | TimeoutException e) {
+            Result known = last;
+            return known != null && age(known) < USABLE_NANOS ? known.health() : null;
+        }
+    }
+
+    private synchronized CompletableFuture<Result> survey() {
+        if (newest == null
+                || newest.isCompletedExceptionally()
+                || (newest.isDone() && age(newest.resultNow()) >= VALID_NANOS)) {
+            newest = CompletableFuture.supplyAsync(this::judge, Thread::startVirtualThread);
+        }
+        return newest;
+    }
+
+    private Result judge() {
+        Result result = new Result(ClusterHealth.of(facts(node.status())), node.time().nanos());
+        last = result;
+        return result;
+    }
+
+    private long age(Result result) {
+        return node.time().nanos() - result.atNanos();
     }
 
     private HealthFacts facts(HaStatus status) {

@@ -1,7 +1,6 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
@@ -167,7 +166,7 @@ public final class ReadEndpoints {
     /// collection pauses that delay other requests.
     @SuppressWarnings("ReferenceEquality") // as in #rendered
     Response metrics(Request request) throws InterruptedException {
-        ClusterHealth health = survey.health();
+
         HaStatus status = node.status();
         long now = node.time().nanos();
         Metrics known = metrics;
@@ -177,7 +176,7 @@ public final class ReadEndpoints {
         List<JournalEntry> newest = node.journal(1);
         long entries = newest.isEmpty() ? 0 : newest.getLast().sequence();
         Response page =
-                Response.text(200, MetricsText.of(status, health, entries, now))
+                Response.text(200, MetricsText.of(status, survey.recent(), entries, now))
                         .as("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;

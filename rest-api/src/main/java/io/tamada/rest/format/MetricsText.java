@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Formats the metrics in the Prometheus text format. Has no side effects.
 public final class MetricsText {
@@ -47,11 +48,15 @@ public final class MetricsText {
     }
 
     /// @param journalEntries the sequence number of the newest journal entry
-    public static String of(HaStatus status, ClusterHealth health, long journalEntries, long now) {
+    /// @param health null if there is no recent verdict
+    public static String of(
+            HaStatus status, @Nullable ClusterHealth health, long journalEntries, long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
         page.compatible();
         page.own();
-        page.verdict(health);
+        if (health != null) {
+            page.verdict(health);
+        }
         return page.out.toString();
     }
 

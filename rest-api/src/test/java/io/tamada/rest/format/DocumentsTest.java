@@ -10,8 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.HealthFacts;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -383,8 +381,6 @@ class DocumentsTest {
     }
 
     private static String metrics(HaStatus status) {
-        HealthFacts facts =
-                new HealthFacts("batman", ClusterView.EMPTY, status.settings(), true, Map.of());
-        return MetricsText.of(status, ClusterHealth.of(facts), 42, NOW);
+        return MetricsText.of(status, null, 42, NOW);
     }
 }
