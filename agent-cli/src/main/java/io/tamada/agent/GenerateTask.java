@@ -6,6 +6,7 @@ import io.tamada.configuration.GivenSettings;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.generate.Generator;
 import java.io.Console;
 import java.io.IOException;
@@ -43,7 +44,7 @@ record GenerateTask(
             write(HEAD + YamlWriter.block(document.root()), options.file());
             return AgentMain.OK;
         } catch (IllegalArgumentException | SQLException e) {
-            err.println("tamada: " + String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " "));
+            err.println("tamada: " + Errors.text(e).replaceAll("\\s*\\n\\s*", " "));
         } catch (IOException e) {
             err.println("tamada: cannot write " + options.file() + ": " + e);
         }

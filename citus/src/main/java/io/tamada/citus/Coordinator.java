@@ -6,6 +6,7 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -133,7 +134,7 @@ final class Coordinator implements AutoCloseable {
             changing.addAll(handovers.keySet());
             compare(Group.coordinator(own, status.member()), changing);
         } catch (SQLException | IllegalArgumentException e) {
-            differences.failed(Group.COORDINATOR, e.getMessage());
+            differences.failed(Group.COORDINATOR, Errors.text(e));
             differences.observed(Set.of(Group.COORDINATOR));
             closeReader();
         }

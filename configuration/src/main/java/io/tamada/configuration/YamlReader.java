@@ -2,6 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -127,7 +128,7 @@ public final class YamlReader {
                     "",
                     "not valid YAML: illegal character (code " + e.getCodePoint() + "); remove it");
         } catch (Unreadable | InputLimits.Exceeded e) {
-            findings.refuse(place(position), "", String.valueOf(e.getMessage()));
+            findings.refuse(place(position), "", Errors.text(e));
         } catch (YAMLException | IllegalArgumentException _) {
             findings.refuse(place(position), "", "not valid YAML after this position" + QUOTES);
         }

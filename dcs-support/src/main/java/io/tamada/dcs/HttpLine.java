@@ -1,6 +1,7 @@
 package io.tamada.dcs;
 
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
@@ -150,7 +151,7 @@ public final class HttpLine implements AutoCloseable {
             default ->
                     new Reply.Silent(
                             TlsFailures.describe(cause)
-                                    .orElse("no response: " + cause.getMessage()),
+                                    .orElse("no response: " + Errors.text(cause)),
                             true);
         };
     }

@@ -5,6 +5,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
+import io.tamada.ha.model.Errors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -172,7 +173,7 @@ public final class Json {
     }
 
     private static String firstLine(Exception e) {
-        String message = String.valueOf(e.getMessage());
+        String message = Errors.text(e);
         int end = message.indexOf('\n');
         return end < 0 ? message : message.substring(0, end);
     }

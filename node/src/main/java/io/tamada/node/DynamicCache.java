@@ -7,6 +7,7 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.pg.PostgresSettings;
@@ -78,7 +79,7 @@ final class DynamicCache implements AutoCloseable {
                     System.Logger.Level.WARNING,
                     "Ignoring {0} because it cannot be read: {1}",
                     file,
-                    e.getMessage());
+                    Errors.text(e));
             return Optional.empty();
         }
     }

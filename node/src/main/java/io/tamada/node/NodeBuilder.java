@@ -5,6 +5,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.log.Redactor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,7 +123,7 @@ public final class NodeBuilder {
             return new TamadaNode(
                     new NodeWiring(reader, backends, configuration, host).start(all), all, given);
         } catch (NodeException | IllegalArgumentException | IOException e) {
-            String message = String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " ");
+            String message = Errors.text(e).replaceAll("\\s*\\n\\s*", " ");
             throw new NodeException(new Redactor(configuration.secrets()).redacted(message), e);
         }
     }

@@ -1,6 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ final class PortProbe {
             return Optional.of(bindProblem(host, port, e));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(
-                    "cannot listen on '" + host + "' port " + port + ": " + e.getMessage());
+                    "cannot listen on '" + host + "' port " + port + ": " + Errors.text(e));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.ha.HaNode;
+import io.tamada.ha.model.Errors;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;
@@ -91,7 +92,7 @@ public final class RestServer implements AutoCloseable {
                     request -> answer(request, by));
         } catch (SocketException e) {
             throw new IOException(
-                    "restapi.listen: cannot listen on " + with.listen() + ": " + e.getMessage(), e);
+                    "restapi.listen: cannot listen on " + with.listen() + ": " + Errors.text(e), e);
         } catch (UnresolvedAddressException e) {
             throw new IOException(
                     "restapi.listen: cannot listen on "

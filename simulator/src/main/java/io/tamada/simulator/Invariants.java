@@ -15,6 +15,7 @@ import io.tamada.simulator.invariant.PauseIsHonored;
 import io.tamada.simulator.invariant.ServingPrimaryStays;
 import io.tamada.simulator.invariant.StandbyClusterIsReadOnly;
 import io.tamada.simulator.invariant.SwitchoverLosesNothing;
+import io.tamada.simulator.invariant.TextsAreComplete;
 import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.TimelineUnique;
 import io.tamada.simulator.invariant.WaitsEnd;
@@ -42,6 +43,7 @@ final class Invariants {
                         new OneBootstrap(judgement),
                         new ServingPrimaryStays(judgement, faults::isQuiet),
                         new WaitsEnd(judgement),
+                        new TextsAreComplete(judgement),
                         new PauseIsHonored(judgement),
                         new StandbyClusterIsReadOnly(judgement),
                         new NofailoverHonoured(judgement, setup::tagsOf),

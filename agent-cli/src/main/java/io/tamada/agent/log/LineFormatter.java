@@ -1,6 +1,7 @@
 package io.tamada.agent.log;
 
 import io.tamada.dcs.Json;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.log.Redactor;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -58,7 +59,7 @@ final class LineFormatter extends Formatter {
     }
 
     private String detail(Throwable thrown) {
-        return ", DETAIL: '" + redactor.redacted(String.valueOf(thrown.getMessage())) + "'";
+        return ", DETAIL: '" + redactor.redacted(Errors.text(thrown)) + "'";
     }
 
     private String stack(Throwable thrown) {

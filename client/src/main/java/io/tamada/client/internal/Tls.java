@@ -2,6 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.FileSystemException;
@@ -26,7 +27,7 @@ final class Tls {
         } catch (FileSystemException e) {
             throw problem("cannot read " + e, e);
         } catch (IOException e) {
-            throw problem(String.valueOf(e.getMessage()), e);
+            throw problem(Errors.text(e), e);
         }
     }
 
@@ -71,7 +72,7 @@ final class Tls {
                 try {
                     found = TlsManagers.trustManager(cacert == null ? null : Path.of(cacert));
                 } catch (IOException e) {
-                    throw new CertificateException(e.getMessage(), e);
+                    throw new CertificateException(Errors.text(e), e);
                 }
                 real = found;
             }

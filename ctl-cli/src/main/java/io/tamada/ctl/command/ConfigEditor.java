@@ -7,6 +7,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Executables;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ record ConfigEditor(Ctl ctl) {
             Files.writeString(file, YamlText.of(before.root()));
         } catch (IOException e) {
             throw new CtlError(
-                    "Could not create a temporary file for the editor: " + e.getMessage());
+                    "Could not create a temporary file for the editor: " + Errors.text(e));
         }
         run(editor, file);
         ConfigDocument after;
@@ -71,7 +72,7 @@ record ConfigEditor(Ctl ctl) {
                             .waitFor();
         } catch (IOException e) {
             delete(file);
-            throw new CtlError("Could not start the editor: " + e.getMessage());
+            throw new CtlError("Could not start the editor: " + Errors.text(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CtlError.Aborted();

@@ -5,6 +5,7 @@ import io.tamada.client.internal.config.YamlText;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ final class ConfigureCommand extends CtlCommand {
             }
             Files.write(file, List.of(text.stripTrailing()));
         } catch (IOException e) {
-            throw new CtlError("Could not write %s: %s".formatted(file, e.getMessage()));
+            throw new CtlError("Could not write %s: %s".formatted(file, Errors.text(e)));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -62,7 +63,7 @@ final class Attempt<T> {
                             TlsFailures.describe(cause)
                                     .orElse(
                                             (status == 0 ? "no response: " : "invalid response: ")
-                                                    + Answer.oneLine(cause.getMessage()));
+                                                    + Answer.oneLine(Errors.text(cause)));
                 };
         return new Answer.NoResponse<>(server + ": " + problem, transmissions > 0);
     }

@@ -3,6 +3,7 @@ package io.tamada.dcs.kubernetes;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -90,7 +91,7 @@ final class Api implements AutoCloseable {
             return chain.proceed(chain.request());
         } catch (RuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new UnsentException(String.valueOf(cause.getMessage()), e);
+            throw new UnsentException(Errors.text(cause), e);
         }
     }
 
@@ -313,7 +314,7 @@ final class Api implements AutoCloseable {
                 case ConnectException _, NoRouteToHostException _, UnknownHostException _ ->
                         new Answer.NoResponse(what + ": connection failed", false);
                 case UnsentException _ ->
-                        new Answer.NoResponse("cannot send the request: " + e.getMessage(), false);
+                        new Answer.NoResponse("cannot send the request: " + Errors.text(e), false);
                 case SSLHandshakeException _, SSLPeerUnverifiedException _ ->
                         new Answer.NoResponse(
                                 what + ": " + TlsFailures.describe(e).orElseThrow(), false);
@@ -321,7 +322,7 @@ final class Api implements AutoCloseable {
                         new Answer.NoResponse(
                                 TlsFailures.describe(e)
                                         .map(tls -> what + ": " + tls)
-                                        .orElse("no response from " + what + ": " + e.getMessage()),
+                                        .orElse("no response from " + what + ": " + Errors.text(e)),
                                 true);
             };
         }

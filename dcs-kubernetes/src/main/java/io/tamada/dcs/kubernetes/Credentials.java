@@ -10,6 +10,7 @@ import io.kubernetes.client.util.credentials.KubeconfigAuthentication;
 import io.kubernetes.client.util.credentials.RefreshAuthentication;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ record Credentials(
             return ofFile(settings, environment);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "kubernetes: cannot read the credentials: " + e.getMessage(), e);
+                    "kubernetes: cannot read the credentials: " + Errors.text(e), e);
         }
     }
 
@@ -137,7 +138,7 @@ record Credentials(
             return config;
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "kubernetes: " + file + " is not a valid kubeconfig: " + e.getMessage(), e);
+                    "kubernetes: " + file + " is not a valid kubeconfig: " + Errors.text(e), e);
         }
     }
 
@@ -175,7 +176,7 @@ record Credentials(
             server = HttpUrl.get(client.getBasePath() + "/");
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "kubernetes: " + source + " cannot be used: " + e.getMessage(), e);
+                    "kubernetes: " + source + " cannot be used: " + Errors.text(e), e);
         }
         return new Credentials(client.getHttpClient(), server, headers(client), source, token);
     }

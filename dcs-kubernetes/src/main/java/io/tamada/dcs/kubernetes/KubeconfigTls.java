@@ -6,6 +6,7 @@ import io.kubernetes.client.util.credentials.Authentication;
 import io.kubernetes.client.util.credentials.ClientCertificateAuthentication;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.ha.model.Errors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class KubeconfigTls {
             }
             return TlsManagers.context(keyManager(config), trustManager(config));
         } catch (RuntimeException e) {
-            throw new IOException(file + ": " + e.getMessage(), e);
+            throw new IOException(file + ": " + Errors.text(e), e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Messages;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -161,7 +162,7 @@ final class GroupClient implements RaftRequestSender {
                                     new Attempt(
                                             null,
                                             true,
-                                            "invalid response from " + to + ": " + e.getMessage()));
+                                            "invalid response from " + to + ": " + Errors.text(e)));
                         }
                     }
 

@@ -3,6 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.log.SegmentLog;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
+import io.tamada.ha.model.Errors;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -167,7 +168,7 @@ final class RaftDirectory implements AutoCloseable {
             // The code that uses the file reports it.
             return null;
         } catch (IOException | UncheckedIOException e) {
-            return String.valueOf(e.getMessage());
+            return Errors.text(e);
         }
     }
 

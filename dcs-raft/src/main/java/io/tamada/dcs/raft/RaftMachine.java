@@ -17,6 +17,7 @@ import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ final class RaftMachine extends StateMachineAdapter {
                 revision = machine.revision();
             } catch (IOException e) {
                 entries.setErrorAndRollback(
-                        1, new Status(RaftError.ESTATEMACHINE, "%s", e.getMessage()));
+                        1, new Status(RaftError.ESTATEMACHINE, "%s", Errors.text(e)));
                 return;
             } finally {
                 lock.unlock();
@@ -202,7 +203,7 @@ final class RaftMachine extends StateMachineAdapter {
                     ? Status.OK()
                     : new Status(RaftError.EIO, "cannot add the snapshot file");
         } catch (IOException e) {
-            return new Status(RaftError.EIO, "cannot write a snapshot: %s", e.getMessage());
+            return new Status(RaftError.EIO, "cannot write a snapshot: %s", Errors.text(e));
         }
     }
 
@@ -218,7 +219,7 @@ final class RaftMachine extends StateMachineAdapter {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "cannot load the snapshot in " + reader.getPath() + ": " + e.getMessage());
+                    "cannot load the snapshot in " + reader.getPath() + ": " + Errors.text(e));
             return false;
         } finally {
             lock.unlock();

@@ -19,6 +19,7 @@ import io.tamada.dcs.raft.wire.Network;
 import io.tamada.dcs.raft.wire.RaftRpcHandlers;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.dcs.raft.wire.WireTimers;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -242,7 +243,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                     "raft: cannot start with the data in "
                             + directory
                             + " ("
-                            + e.getMessage()
+                            + Errors.text(e)
                             + "); repair it, or move the directory away so that this node copies the data from the other nodes",
                     e);
         }

@@ -12,6 +12,7 @@ import io.tamada.dcs.raft.machine.LogClock;
 import io.tamada.dcs.raft.machine.Outcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,7 +123,7 @@ final class RaftRequestHandler {
             CommandCodec.read("it", command, CommandCodec::command);
             return null;
         } catch (IOException e) {
-            return "invalid command: " + e.getMessage();
+            return "invalid command: " + Errors.text(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -130,7 +131,7 @@ final class KeyDecryption {
         try {
             info = new EncryptedPrivateKeyInfo(encoded);
         } catch (IOException e) {
-            throw new InvalidKeySpecException("unsupported encryption: " + e.getMessage(), e);
+            throw new InvalidKeySpecException("unsupported encryption: " + Errors.text(e), e);
         }
         Cipher cipher = Cipher.getInstance(info.getAlgName());
         cipher.init(

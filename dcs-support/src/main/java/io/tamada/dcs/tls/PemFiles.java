@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class PemFiles {
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + ": cannot read a certificate: " + e.getMessage(), e);
+            throw new IOException(file + ": cannot read a certificate: " + Errors.text(e), e);
         }
         if (result.isEmpty()) {
             throw new IOException(file + ": contains no PEM certificate");
@@ -70,7 +71,7 @@ public final class PemFiles {
         try {
             return key(new PKCS8EncodedKeySpec(pkcs8(block, password)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + ": cannot read the private key: " + e.getMessage(), e);
+            throw new IOException(file + ": cannot read the private key: " + Errors.text(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public record PemTls(
         } catch (FileSystemException e) {
             throw new IllegalArgumentException(section + ": cannot read " + e, e);
         } catch (IOException e) {
-            throw new IllegalArgumentException(section + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(section + ": " + Errors.text(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -76,10 +77,7 @@ public final class RenewingFiles<T> {
             try {
                 refresh();
             } catch (IOException e) {
-                warn(
-                        e instanceof FileSystemException
-                                ? "cannot read " + e
-                                : String.valueOf(e.getMessage()));
+                warn(e instanceof FileSystemException ? "cannot read " + e : Errors.text(e));
             }
         }
         return current;

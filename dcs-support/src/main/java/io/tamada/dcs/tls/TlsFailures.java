@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
@@ -37,15 +38,15 @@ public final class TlsFailures {
     }
 
     private static String reason(Throwable tls, Throwable root) {
-        String message = String.valueOf(tls.getMessage());
+        String message = Errors.text(tls);
         return switch (root) {
             case CertificateExpiredException _ ->
-                    "the peer's certificate has expired (" + root.getMessage() + ")";
+                    "the peer's certificate has expired (" + Errors.text(root) + ")";
             case CertificateNotYetValidException _ ->
-                    "the peer's certificate is not valid yet (" + root.getMessage() + ")";
+                    "the peer's certificate is not valid yet (" + Errors.text(root) + ")";
             default -> {
                 if (message.contains("PKIX path")) {
-                    yield "the peer's certificate is not trusted (" + root.getMessage() + ")";
+                    yield "the peer's certificate is not trusted (" + Errors.text(root) + ")";
                 }
                 boolean rejected =
                         message.contains("Received fatal alert")

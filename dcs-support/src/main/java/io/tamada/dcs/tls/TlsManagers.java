@@ -1,5 +1,6 @@
 package io.tamada.dcs.tls;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -51,7 +52,7 @@ public final class TlsManagers {
             throw new IOException(certfile + ": no X.509 key manager is available");
         } catch (GeneralSecurityException e) {
             throw new IOException(
-                    certfile + ": cannot use the certificate and key: " + e.getMessage(), e);
+                    certfile + ": cannot use the certificate and key: " + Errors.text(e), e);
         }
     }
 
@@ -72,7 +73,7 @@ public final class TlsManagers {
             }
             throw new IOException(place + ": no X.509 trust manager is available");
         } catch (GeneralSecurityException e) {
-            throw new IOException(place + ": cannot be used: " + e.getMessage(), e);
+            throw new IOException(place + ": cannot be used: " + Errors.text(e), e);
         }
     }
 
@@ -114,7 +115,7 @@ public final class TlsManagers {
                     null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException("TLS is not available: " + e.getMessage(), e);
+            throw new IOException("TLS is not available: " + Errors.text(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -126,7 +127,7 @@ final class Dialer {
                             password,
                             config);
         } catch (IOException e) {
-            return new Dial.Failed(server + ": " + e.getMessage());
+            return new Dial.Failed(server + ": " + Errors.text(e));
         }
         self.set(handle);
         boolean connected = false;

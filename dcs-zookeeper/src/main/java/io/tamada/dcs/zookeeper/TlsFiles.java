@@ -4,6 +4,7 @@ import io.tamada.dcs.StoreSection;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
@@ -38,7 +39,7 @@ record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames)
         try {
             return TlsManagers.renewing(new RenewingFiles<>(pem.files(), this::load));
         } catch (IOException e) {
-            throw new IllegalArgumentException(pem.section() + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(pem.section() + ": " + Errors.text(e), e);
         }
     }
 

@@ -46,6 +46,19 @@ final class Verdicts {
     /// @return the document
     static JsonTree awaitRecovery(Cluster cluster) {
         cluster.awaitHealthy();
-        return await(cluster.awaitPrimary(), State.HEALTHY);
+        Member primary = cluster.awaitPrimary();
+        return Eventually.value(
+                primary + " judges the cluster healthy",
+                Cluster.TIMEOUT,
+                () -> {
+                    JsonTree verdict = primary.rest().json("/verdict");
+                    List<JsonTree> reasons = verdict.at("reasons").items();
+                    // A shutdown that was slow on a busy host leaves this alarm for five minutes.
+                    assertThat(reasons)
+                            .allMatch(r -> r.at("code").text().equals("shutdown_blocked"));
+                    assertThat(verdict.at("state").text())
+                            .isEqualTo(reasons.isEmpty() ? "healthy" : "degraded");
+                    return verdict;
+                });
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Values;
@@ -71,7 +72,7 @@ final class DataDirectoryCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             NAME,
-                            data + " is not accessible: " + e.getMessage(),
+                            data + " is not accessible: " + Errors.text(e),
                             "PostgreSQL cannot start from it",
                             "make this user its owner"));
         }

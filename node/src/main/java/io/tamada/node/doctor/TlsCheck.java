@@ -2,6 +2,7 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.tls.PemFiles;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -114,9 +115,7 @@ final class TlsCheck implements Check {
         String problem =
                 absent
                         ? file + " does not exist"
-                        : denied
-                                ? file + " is not readable by this user"
-                                : String.valueOf(e.getMessage());
+                        : denied ? file + " is not readable by this user" : Errors.text(e);
         return Diagnosis.problem(
                 NAME,
                 location + ": " + problem,

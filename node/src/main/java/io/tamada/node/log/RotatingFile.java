@@ -1,5 +1,6 @@
 package io.tamada.node.log;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +123,7 @@ public final class RotatingFile implements LogSink {
             try {
                 open.close();
             } catch (IOException e) {
-                System.err.println("Failed to close the log file: " + e.getMessage());
+                System.err.println("Failed to close the log file: " + Errors.text(e));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.node.pooler;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -111,7 +112,7 @@ final class Instance {
         } catch (IOException | RuntimeException e) {
             draining = false;
             alarms.control().observed(name, name + " cannot be controlled");
-            alarms.control().failed(name, String.valueOf(e.getMessage()));
+            alarms.control().failed(name, Errors.text(e));
             return false;
         }
         boolean pointed = file == null || target == null || repoint(file, target);

@@ -1,6 +1,7 @@
 package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.port.PostgresTask;
@@ -161,7 +162,7 @@ public final class Bootstrap {
             }
             return obstacle != null ? obstacle : DataRemoval.tooManyFailures(instance.data);
         } catch (IOException e) {
-            return "could not read data directory " + instance.data.root() + ": " + e.getMessage();
+            return "could not read data directory " + instance.data.root() + ": " + Errors.text(e);
         }
     }
 

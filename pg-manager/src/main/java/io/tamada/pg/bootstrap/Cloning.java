@@ -1,5 +1,6 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskProgress;
@@ -203,7 +204,7 @@ public final class Cloning {
         } catch (IOException e) {
             return "not replacing the data: postgresql.keep_diverged_wal is set, but "
                     + "the WAL could not be saved: "
-                    + e.getMessage();
+                    + Errors.text(e);
         }
     }
 

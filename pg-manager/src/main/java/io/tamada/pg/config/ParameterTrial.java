@@ -1,5 +1,6 @@
 package io.tamada.pg.config;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.pg.ControlledParameter;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
@@ -72,7 +73,7 @@ public final class ParameterTrial {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not validate the parameters: {0}",
-                    e.getMessage());
+                    Errors.text(e));
         }
         return accepted;
     }

@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -28,7 +29,7 @@ final class KernelWatchdog implements WatchdogDevice {
             file.control(GET_SUPPORT, support);
         } catch (IOException e) {
             file.close();
-            throw new IOException("not a watchdog device: " + e.getMessage(), e);
+            throw new IOException("not a watchdog device: " + Errors.text(e), e);
         }
         options = support.getInt(0);
     }

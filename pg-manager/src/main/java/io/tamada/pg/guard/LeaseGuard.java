@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
@@ -99,7 +100,7 @@ public final class LeaseGuard implements Watchdog {
                 left.close(false);
             }
         } catch (IOException e) {
-            warn("could not write its state file: " + e.getMessage());
+            warn("could not write its state file: " + Errors.text(e));
         }
     }
 
@@ -143,7 +144,7 @@ public final class LeaseGuard implements Watchdog {
                 problem = "";
                 return true;
             } catch (IOException e) {
-                warn(String.valueOf(e.getMessage()));
+                warn(Errors.text(e));
                 return false;
             }
         }
@@ -237,7 +238,7 @@ public final class LeaseGuard implements Watchdog {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "Could not pass the lease renewal to the lease guard: {0}",
-                    e.getMessage());
+                    Errors.text(e));
         }
     }
 
@@ -255,7 +256,7 @@ public final class LeaseGuard implements Watchdog {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "Could not disarm the lease guard, killing it: {0}",
-                    e.getMessage());
+                    Errors.text(e));
             Process now = process;
             if (now != null) {
                 now.destroyForcibly();

@@ -1,5 +1,6 @@
 package io.tamada.pg.guard;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.guard.WatchdogSettings.Mode;
@@ -84,7 +85,7 @@ public final class MachineWatchdog implements Watchdog {
                             + counting
                             + " s");
         } catch (IOException e) {
-            giveUp(String.valueOf(e.getMessage()));
+            giveUp(Errors.text(e));
         }
     }
 
@@ -181,7 +182,7 @@ public final class MachineWatchdog implements Watchdog {
             try {
                 wanted = wanted();
             } catch (IOException e) {
-                giveUp(String.valueOf(e.getMessage()));
+                giveUp(Errors.text(e));
                 return;
             }
             try {
@@ -191,7 +192,7 @@ public final class MachineWatchdog implements Watchdog {
                         System.Logger.Level.ERROR,
                         "Could not send a keepalive to watchdog {0}: {1}",
                         inUse.device(),
-                        e.getMessage());
+                        Errors.text(e));
             }
         }
     }
@@ -253,7 +254,7 @@ public final class MachineWatchdog implements Watchdog {
                     System.Logger.Level.ERROR,
                     "Could not disarm watchdog {0}: {1}",
                     inUse.device(),
-                    e.getMessage());
+                    Errors.text(e));
         }
     }
 

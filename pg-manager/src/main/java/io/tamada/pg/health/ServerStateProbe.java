@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -149,7 +150,7 @@ public final class ServerStateProbe {
                     "could not read data directory "
                             + instance.data.root()
                             + " ("
-                            + e.getMessage()
+                            + Errors.text(e)
                             + "): make the agent's user its owner");
         }
 

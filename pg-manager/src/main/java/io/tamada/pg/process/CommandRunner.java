@@ -1,5 +1,6 @@
 package io.tamada.pg.process;
 
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ public final class CommandRunner {
         try {
             process = start(command);
         } catch (IOException e) {
-            return new CommandResult(CommandResult.NOT_STARTED, "", String.valueOf(e.getMessage()));
+            return new CommandResult(CommandResult.NOT_STARTED, "", Errors.text(e));
         }
         OsProcess started = OsProcess.of(process.pid());
         if (started != null) {

@@ -1,6 +1,7 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
@@ -107,7 +108,7 @@ public final class Rewind {
             return new TaskResult.Failed(
                     "not rewinding: postgresql.keep_diverged_wal is set, but the WAL "
                             + "could not be saved: "
-                            + e.getMessage(),
+                            + Errors.text(e),
                     true);
         }
         TaskResult unclean = shutDownCleanly(instance);

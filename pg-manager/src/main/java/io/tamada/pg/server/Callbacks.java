@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
 import io.tamada.pg.config.ServerSettings;
@@ -161,7 +162,7 @@ public final class Callbacks {
                     running = new Running(call, runner.startSilently(call.command()));
                     return running;
                 } catch (IOException e) {
-                    report(call, " could not be started: " + e.getMessage());
+                    report(call, " could not be started: " + Errors.text(e));
                 }
             }
             busy = false;

@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -370,7 +371,7 @@ public final class Tasks {
             return restartWithSlots(instance, leader, fetched.states(), wal, progress, fence);
         } catch (IOException | SQLException e) {
             return new TaskResult.Failed(
-                    "could not copy the WAL required by the slots: " + e.getMessage(), true);
+                    "could not copy the WAL required by the slots: " + Errors.text(e), true);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tamada.pg.sql;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.process.PemSocketFactory;
 import io.tamada.pg.process.UnixSocketFactory;
@@ -248,7 +249,7 @@ public final class Sql {
         for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof InvocationTargetException failed
                     && failed.getCause() instanceof IOException unusable) {
-                return "could not load the TLS files: " + unusable.getMessage();
+                return "could not load the TLS files: " + Errors.text(unusable);
             }
         }
         String state = e.getSQLState();

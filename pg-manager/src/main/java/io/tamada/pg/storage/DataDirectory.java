@@ -1,5 +1,6 @@
 package io.tamada.pg.storage;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -161,7 +162,7 @@ public final class DataDirectory {
             return "could not read data directory "
                     + root
                     + " ("
-                    + e.getMessage()
+                    + Errors.text(e)
                     + "): make the agent's user its owner";
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.pg.storage;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -183,7 +184,7 @@ public final class StorageProbe implements AutoCloseable {
             return "could not write to the disk of "
                     + place
                     + " ("
-                    + e.getMessage()
+                    + Errors.text(e)
                     + "): free up space or repair the storage";
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -248,7 +249,7 @@ final class HttpConnection implements Runnable {
             }
             return body.read(bytesMax, room);
         } catch (IOException e) {
-            return new Request.Read.Broken(String.valueOf(e.getMessage()));
+            return new Request.Read.Broken(Errors.text(e));
         } finally {
             if (!guard.end()) {
                 abort();

@@ -1,5 +1,6 @@
 package io.tamada.rest.http;
 
+import io.tamada.ha.model.Errors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -51,7 +52,7 @@ final class RequestBody {
         } catch (CharacterCodingException _) {
             return new Request.Read.Broken("it is not valid UTF-8");
         } catch (IOException e) {
-            return new Request.Read.Broken(String.valueOf(e.getMessage()));
+            return new Request.Read.Broken(Errors.text(e));
         }
     }
 

@@ -2,6 +2,8 @@ package io.tamada.simulator.invariant;
 
 import io.tamada.ha.HaNode;
 import io.tamada.ha.JournalEntry;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Observation;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import java.util.regex.Pattern;
@@ -17,7 +19,8 @@ public final class TextsAreComplete extends Watching {
     }
 
     /// Checks what the member's previous decision has left.
-    public void decides(Machine machine) {
+    @Override
+    public void decided(Machine machine, Observation seen, Decision decision) {
         AgentProcess agent = machine.agent();
         HaNode node = agent == null ? null : agent.node();
         if (node == null) {

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ public final class SegmentLog implements LogStorage {
                 }
                 return true;
             } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
+                throw new UncheckedIOException(Errors.text(e), e);
             }
         }
     }
@@ -122,7 +123,7 @@ public final class SegmentLog implements LogStorage {
             try {
                 return entry(index);
             } catch (IOException e) {
-                LOG.log(System.Logger.Level.ERROR, "cannot read the Raft log: " + e.getMessage());
+                LOG.log(System.Logger.Level.ERROR, "cannot read the Raft log: " + Errors.text(e));
                 return null;
             }
         }
@@ -186,7 +187,7 @@ public final class SegmentLog implements LogStorage {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "cannot " + what + " the Raft log: " + e.getMessage());
+                    "cannot " + what + " the Raft log: " + Errors.text(e));
             return false;
         }
     }

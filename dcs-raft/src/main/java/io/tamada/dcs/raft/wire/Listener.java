@@ -1,5 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
+import io.tamada.ha.model.Errors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;
@@ -115,7 +116,7 @@ public final class Listener implements AutoCloseable {
                     "raft: cannot listen on "
                             + at
                             + " ("
-                            + e.getMessage()
+                            + Errors.text(e)
                             + "); set raft.bind_addr to an address of this host",
                     e);
         }
@@ -139,7 +140,7 @@ public final class Listener implements AutoCloseable {
                 if (!closed) {
                     LOG.log(
                             System.Logger.Level.WARNING,
-                            "raft: cannot accept a connection: " + e.getMessage());
+                            "raft: cannot accept a connection: " + Errors.text(e));
                     pause();
                 }
             }

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
+import io.tamada.ha.model.Errors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -70,7 +71,7 @@ public final class RaftRpcHandlers {
             executor.execute(() -> processor.handleRequest(context, request));
         } catch (RejectedExecutionException e) {
             throw new IOException(
-                    "this node is not keeping up with requests: " + e.getMessage(), e);
+                    "this node is not keeping up with requests: " + Errors.text(e), e);
         }
     }
 

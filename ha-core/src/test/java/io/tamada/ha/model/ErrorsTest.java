@@ -1,0 +1,16 @@
+package io.tamada.ha.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import org.junit.jupiter.api.Test;
+
+class ErrorsTest {
+
+    @Test
+    void aFailureWithoutAMessageIsNamedByItsKind() {
+        assertThat(Errors.text(new IOException("disk full"))).isEqualTo("disk full");
+        assertThat(Errors.text(new ClosedChannelException())).isEqualTo("ClosedChannelException");
+    }
+}
