@@ -65,9 +65,15 @@ class ConfigurationMistakesTest {
     void start() throws Exception {
         cluster =
                 clusters.in(folder)
-                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        // The v2 client starts fastest, and this test starts many.
+                        .dcs(
+                                Dcs.external(
+                                        "etcd: {host: '127.0.0.1:%d'}"
+                                                .formatted(clusters.etcd(folder).port())))
                         .settings("postgresql: {pg_hba: null}")
-                        .dynamic("{synchronous_mode: true, synchronous_mode_strict: true}")
+                        // The restart of the leader's agent must not race its lease.
+                        .dynamic(
+                                "{ttl: 180, synchronous_mode: true, synchronous_mode_strict: true}")
                         .dynamic(
                                 "postgresql: {pg_hba: [%s, %s, %s]}"
                                         .formatted(LOCAL, CLIENTS, REPLICATION))
@@ -217,16 +223,13 @@ class ConfigurationMistakesTest {
     /// The leader's agent and server are killed one after the other, because a stop would hand
     /// over.
     private void restartEverything(Member leader) throws Exception {
-        for (Member standby : cluster.membersExcept(leader)) {
-            standby.stop();
-            standby.start();
-            Eventually.await(
-                    standby + " is back",
-                    Cluster.TIMEOUT,
-                    () -> standby.rest().status("/replica") == 200);
-        }
+        List<Member> standbys = cluster.membersExcept(leader);
+        standbys.forEach(Member::terminate);
+        standbys.forEach(Member::awaitAgentExit);
         leader.killAgent();
-        leader.start();
+        for (Member member : cluster.members()) {
+            member.start();
+        }
         cluster.awaitHealthy();
         String started = leader.startTime();
         leader.killPostmaster();
@@ -297,7 +300,7 @@ class ConfigurationMistakesTest {
         assertThat(client.editConfig(Map.of("my_tool", Map.of("token", "s3cr3t"))).outcome())
                 .isEqualTo(Outcome.DONE);
         ConfigDocument second = client.config();
-        assertThat(client.editConfig(Map.of("ttl", 21)).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(client.editConfig(Map.of("ttl", 181)).outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.undoConfig(1).outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.config())
