@@ -1,6 +1,5 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.time.Deadline;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.server.PostgresInstance;
 import java.util.ArrayList;
@@ -21,21 +20,18 @@ final class ConfigTrial {
     private final PostgresInstance instance;
     private final @Nullable ServerConfig lastGood;
     private final Supplier<List<String>> members;
-    private final Deadline by;
+
     private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
 
     /// @param lastGood null if there is nothing to keep instead of a change
     /// @param members returns the hosts of the other members
-    /// @param by limits the search for the settings that are at fault
     ConfigTrial(
             PostgresInstance instance,
             @Nullable ServerConfig lastGood,
-            Supplier<List<String>> members,
-            Deadline by) {
+            Supplier<List<String>> members) {
         this.instance = instance;
         this.lastGood = lastGood;
         this.members = members;
-        this.by = by;
     }
 
     Verdict judge(Candidate candidate) throws InterruptedException {
@@ -56,7 +52,7 @@ final class ConfigTrial {
         }
         List<Culprits.Rejection> rejections =
                 Culprits.among(
-                        valid.changesFrom(good), out -> objection(valid.with(out, good), good), by);
+                        valid.changesFrom(good), out -> objection(valid.with(out, good), good));
         ServerConfig accepted = valid;
         for (Culprits.Rejection rejection : rejections) {
             accepted = accepted.with(rejection.settings(), good);

@@ -1,6 +1,5 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +26,15 @@ final class Culprits {
         @Nullable String without(Set<String> changes) throws InterruptedException;
     }
 
+    /// The search then ends, and all changes that remain are rejected.
+    private static final int TRIALS_MAX = 200;
+
     private Culprits() {}
 
-    /// @param by when to stop searching, and to reject all changes that remain
-    static List<Rejection> among(Set<String> changes, Trial trial, Deadline by)
-            throws InterruptedException {
+    static List<Rejection> among(Set<String> changes, Trial trial) throws InterruptedException {
         List<Rejection> found = new ArrayList<>();
         Set<String> out = new TreeSet<>();
+        int trials = 0;
         while (!out.containsAll(changes)) {
             String reason = trial.without(out);
             if (reason == null) {
@@ -46,7 +47,7 @@ final class Culprits {
             for (Set<String> unit : units(remaining)) {
                 Set<String> more = new TreeSet<>(out);
                 more.addAll(unit);
-                String then = by.hasPassed() ? reason : trial.without(more);
+                String then = ++trials > TRIALS_MAX ? reason : trial.without(more);
                 if (!reason.equals(then)) {
                     (then == null ? curing : involved).addAll(unit);
                 }

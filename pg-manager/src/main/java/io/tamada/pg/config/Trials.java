@@ -22,7 +22,7 @@ final class Trials implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Trials.class.getName());
     private static final List<MemberRole> ROLES =
             List.of(MemberRole.PRIMARY, MemberRole.REPLICA, MemberRole.STANDBY_LEADER);
-    private static final Duration SEARCH_MAX = Duration.ofSeconds(20);
+
     private static final Duration RETRY_MIN = Duration.ofSeconds(4);
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
@@ -166,11 +166,7 @@ final class Trials implements AutoCloseable {
 
     private Map<MemberRole, Verdict> judge(Job job) throws InterruptedException {
         ConfigTrial trial =
-                new ConfigTrial(
-                        job.instance(),
-                        lastGood.inForce(job.instance()),
-                        members,
-                        Deadline.after(time, SEARCH_MAX));
+                new ConfigTrial(job.instance(), lastGood.inForce(job.instance()), members);
         Map<Candidate, Verdict> distinct = new HashMap<>();
         Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
         for (Map.Entry<MemberRole, Candidate> e : job.question().candidates().entrySet()) {
