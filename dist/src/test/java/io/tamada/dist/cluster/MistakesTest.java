@@ -190,16 +190,17 @@ class MistakesTest {
                     List<String> lines = cluster.control("", "list").out().lines().toList();
                     return mistakes.entrySet().stream()
                             .allMatch(mistake ->
-                                    lines.stream()
-                                            .filter(line ->
-                                                    line.contains(
-                                                            "ALARM, "
-                                                                    + mistake.getKey().name()
-                                                                    + ":"))
-                                            .anyMatch(line ->
-                                                    mistake.getValue().stream()
-                                                            .allMatch(line::contains)));
+                                    mistake.getValue().stream()
+                                            .allMatch(listed(lines, mistake.getKey())::contains));
                 });
+    }
+
+    /// Each alarm has a line of its own.
+    private static String listed(List<String> lines, Member member) {
+        return lines.stream()
+                .filter(line -> line.contains("ALARM, " + member.name() + ":"))
+                .toList()
+                .toString();
     }
 
     private void refusesToRestart(Member member, String why) throws IOException {

@@ -20,7 +20,6 @@ final class ConfigTrial {
     private final PostgresInstance instance;
     private final @Nullable ServerConfig lastGood;
     private final Supplier<List<String>> members;
-
     private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
 
     /// @param lastGood null if there is nothing to keep instead of a change
