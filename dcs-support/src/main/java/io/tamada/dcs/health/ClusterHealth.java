@@ -23,7 +23,7 @@ public record ClusterHealth(
         FailoverOutlook failover,
         List<Reason> reasons) {
 
-    /// The metric exposes the ordinal, so the order must not change.
+    /// The states, from best to worst.
     public enum State {
         /// The leader serves, a failover would succeed, and there is no alarm.
         HEALTHY,

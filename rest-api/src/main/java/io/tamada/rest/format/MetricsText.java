@@ -262,7 +262,11 @@ public final class MetricsText {
         gauge(
                 "tamada_cluster_health",
                 "Health of the cluster as this member sees it: 0 healthy, 1 degraded, 2 unavailable.",
-                health.state().ordinal());
+                switch (health.state()) {
+                    case HEALTHY -> "0";
+                    case DEGRADED -> "1";
+                    case UNAVAILABLE -> "2";
+                });
         gauge(
                 "tamada_failover_possible",
                 "1 if an automatic failover would succeed now.",
