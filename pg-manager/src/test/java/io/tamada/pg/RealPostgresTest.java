@@ -21,11 +21,13 @@ import io.tamada.pg.config.Parameters;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.ControlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What may depend on a server's version, on that of the PATH; on others by its subclasses.
 @Tag("integration")
@@ -273,6 +277,42 @@ class RealPostgresTest extends ServerFixture {
             TestServer.awaitTrue("the stop", () -> !stop.isAlive());
         }
         assertThat(one.look()).isInstanceOf(LocalPostgres.Stopped.class);
+    }
+
+    /// With archiving, a WAL switch precedes the shutdown checkpoint.
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "on"})
+    void anAnnouncedShutdownIsReadWithoutTheTools(String archiving) throws Exception {
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "archive_mode",
+                                                archiving,
+                                                "archive_command",
+                                                "true"))));
+        one.bootstrap();
+        // Keeps the last records away from the end of a page, where only pg_waldump reads them.
+        one.sql(
+                one.primary().server().version() >= 100_000
+                        ? "SELECT pg_switch_wal()"
+                        : "SELECT pg_switch_xlog()");
+        one.sql("SELECT pg_create_restore_point('last')");
+        ControlFile announced = one.site().control;
+        announced.expectShutdown(TestServer.PATIENCE);
+        one.succeed(FAST);
+
+        // The control file's tool does not complete within this timeout.
+        ControlData direct = Objects.requireNonNull(announced.read(Duration.ZERO));
+
+        assertThat(direct).isEqualTo(one.site().control.read(TestServer.PATIENCE));
+        ControlData.Shutdown shutdown = Objects.requireNonNull(direct.shutdown());
+        assertThat(shutdown.checkpoint()).isEqualTo(direct.checkpoint());
+        assertThat(shutdown.publish().isBefore(shutdown.checkpoint()))
+                .isEqualTo(archiving.equals("on"));
     }
 
     @Test

@@ -109,6 +109,7 @@ public final class ServerStop {
         if (how.checkpoint() && how.mode() == Mode.FAST && ready) {
             progress.detail("checkpoint");
             checkpoint(instance, how.checkpointWithin());
+            instance.control.expectShutdown(CONTROL_WAIT);
         }
         progress.state(PostgresState.STOPPING);
         progress.detail("stopping");
@@ -202,7 +203,7 @@ public final class ServerStop {
             if (by.hasPassed() || !watch.mayGoOn(notified)) {
                 return false;
             }
-            if (!notified && instance.control.hasChanged()) {
+            if (!notified) {
                 ControlData control = instance.control.read(CONTROL_WAIT);
                 if (control != null && control.shutdown() != null) {
                     notified = true;

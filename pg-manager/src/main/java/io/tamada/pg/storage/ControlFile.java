@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the control file of a data directory with `pg_controldata`.
 ///
-/// The tool runs only if the file has changed since the last read.
+/// The tool runs only if the file has changed since the last read, and not for the changes of a
+/// shutdown that was [announced][#expectShutdown].
 public final class ControlFile {
 
     /// The significant part of the file.
@@ -31,12 +32,16 @@ public final class ControlFile {
     private final Binaries binaries;
     private final CommandRunner runner;
     private @Nullable Read last;
+    private @Nullable ControlBytes beforeShutdown;
+    private @Nullable Decoded decoded;
+
+    private record Decoded(ByteBuffer bytes, ControlData control) {}
 
     /// @param values the output lines by label, without the prefix `Current `
     public record Read(ByteBuffer bytes, Map<String, String> values, ControlData control) {
 
         public long segmentSize() {
-            return Long.parseLong(values.getOrDefault("Bytes per WAL segment", "16777216"));
+            return ControlFile.segmentSize(values);
         }
     }
 
@@ -47,9 +52,38 @@ public final class ControlFile {
     }
 
     /// Returns null if the file is missing or invalid.
-    public @Nullable ControlData read(Duration atMost) throws InterruptedException {
+    public synchronized @Nullable ControlData read(Duration atMost) throws InterruptedException {
+        ByteBuffer bytes = bytes();
+        if (decoded != null && decoded.bytes().equals(bytes)) {
+            return decoded.control();
+        }
+        ControlData plain =
+                bytes == null || beforeShutdown == null ? null : beforeShutdown.atShutdown(bytes);
+        if (bytes != null && plain != null && last != null) {
+            decoded = new Decoded(bytes, withShutdown(plain, last.segmentSize(), atMost));
+            return decoded.control();
+        }
         Read read = readAll(atMost);
         return read == null ? null : read.control();
+    }
+
+    /// Does now what reading the result of a primary's shutdown would otherwise need.
+    public synchronized void expectShutdown(Duration atMost) throws InterruptedException {
+        Read read = readAll(atMost);
+        beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
+        if (read != null && beforeShutdown != null) {
+            // A rehearsal with the last checkpoint record.
+            var _ =
+                    RecordHeader.read(
+                            data.walDirectory(),
+                            read.control().timeline(),
+                            read.control().checkpoint(),
+                            read.segmentSize());
+        }
+    }
+
+    private static long segmentSize(Map<String, String> values) {
+        return Long.parseLong(values.getOrDefault("Bytes per WAL segment", "16777216"));
     }
 
     public synchronized @Nullable Read readAll(Duration atMost) throws InterruptedException {
@@ -68,20 +102,13 @@ public final class ControlFile {
             return null;
         }
         Map<String, String> values = parse(result.out());
-        ControlData control = control(values, atMost);
-        if (control == null) {
+        ControlData plain = control(values);
+        if (plain == null) {
             return null;
         }
-        Read read = new Read(bytes, values, control);
+        Read read = new Read(bytes, values, withShutdown(plain, segmentSize(values), atMost));
         last = read;
         return read;
-    }
-
-    /// Whether the file has changed since the last read. Costs one small read.
-    public synchronized boolean hasChanged() {
-        ByteBuffer bytes = bytes();
-        Read known = last;
-        return bytes != null && (known == null || !known.bytes().equals(bytes));
     }
 
     private @Nullable ByteBuffer bytes() {
@@ -109,10 +136,9 @@ public final class ControlFile {
         return values;
     }
 
-    private @Nullable ControlData control(Map<String, String> values, Duration atMost)
+    private ControlData withShutdown(ControlData plain, long segmentSize, Duration atMost)
             throws InterruptedException {
-        ControlData plain = control(values);
-        if (plain == null || plain.state() != ControlData.State.SHUT_DOWN) {
+        if (plain.state() != ControlData.State.SHUT_DOWN) {
             return plain;
         }
         WalRecords wal = new WalRecords(data, binaries, runner);
@@ -124,7 +150,7 @@ public final class ControlFile {
                 plain.minRecoveryEnd(),
                 plain.minRecoveryTimeline(),
                 plain.rewindable(),
-                wal.shutdown(plain.timeline(), plain.checkpoint(), atMost));
+                wal.shutdown(plain.timeline(), plain.checkpoint(), segmentSize, atMost));
     }
 
     public static @Nullable ControlData control(Map<String, String> values) {

@@ -26,7 +26,6 @@ public final class WalRecords {
             Pattern.compile(
                     "error in WAL record at [0-9A-F]+/[0-9A-F]+: invalid record length at ([0-9A-F]+/[0-9A-F]+)");
 
-    private static final long SEGMENT_BYTES_MIN = 1 << 20;
     private static final long PAGE_HEADER_BYTES_MAX = 40;
 
     private static final Map<String, String> ENGLISH = Map.of("LANG", "C", "LC_ALL", "C");
@@ -46,26 +45,39 @@ public final class WalRecords {
     /// After a clean shutdown, returns the position of the shutdown record, and that of the
     /// previous record if it is only a WAL switch. Falls back to the checkpoint position if the WAL
     /// is unreadable. Returns null if the checkpoint is not a shutdown checkpoint.
-    ControlData.@Nullable Shutdown shutdown(Timeline timeline, Lsn checkpoint, Duration atMost)
+    ControlData.@Nullable Shutdown shutdown(
+            Timeline timeline, Lsn checkpoint, long segmentSize, Duration atMost)
             throws InterruptedException {
-        WalRecord record = parse(dump(timeline, checkpoint, 1, atMost).out());
-        if (record == null) {
-            return new ControlData.Shutdown(checkpoint, checkpoint);
-        }
-        if (!record.manager().equals("XLOG")
-                || !record.description().toLowerCase(java.util.Locale.ROOT).contains("shutdown")) {
+        RecordHeader record = header(timeline, checkpoint, segmentSize, atMost);
+        if (record != null && !record.isShutdownCheckpoint()) {
             return null;
         }
-        if (checkpoint.value() % SEGMENT_BYTES_MIN > PAGE_HEADER_BYTES_MAX) {
-            // Only the first record of a segment can follow a WAL switch.
+        // Only the first record of a segment can follow a WAL switch.
+        if (record == null || checkpoint.value() % segmentSize > PAGE_HEADER_BYTES_MAX) {
             return new ControlData.Shutdown(checkpoint, checkpoint);
         }
-        WalRecord before = parse(dump(timeline, record.previous(), 1, atMost).out());
-        boolean isSwitch =
-                before != null
-                        && before.manager().equals("XLOG")
-                        && before.description().startsWith("SWITCH");
+        RecordHeader before = header(timeline, record.previous(), segmentSize, atMost);
+        boolean isSwitch = before != null && before.isSwitch();
         return new ControlData.Shutdown(checkpoint, isSwitch ? record.previous() : checkpoint);
+    }
+
+    /// Clients wait for this in a switchover, so `pg_waldump` runs only for a record that cannot be
+    /// read directly.
+    @Nullable RecordHeader header(Timeline timeline, Lsn at, long segmentSize, Duration atMost)
+            throws InterruptedException {
+        RecordHeader direct = RecordHeader.read(data.walDirectory(), timeline, at, segmentSize);
+        WalRecord dumped = direct != null ? null : parse(dump(timeline, at, 1, atMost).out());
+        if (dumped == null) {
+            return direct;
+        }
+        boolean xlog = dumped.manager().equals("XLOG");
+        return new RecordHeader(
+                dumped.previous(),
+                xlog
+                        && dumped.description()
+                                .toLowerCase(java.util.Locale.ROOT)
+                                .contains("shutdown"),
+                xlog && dumped.description().startsWith("SWITCH"));
     }
 
     /// Returns the end of the record at `start` if it is the last record; null if that cannot be
