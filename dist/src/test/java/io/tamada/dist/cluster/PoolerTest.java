@@ -280,8 +280,16 @@ class PoolerTest {
                 Cluster.TIMEOUT,
                 () ->
                         cluster.members().stream().anyMatch(PoolerTest::isStandbyLeader)
-                                && cluster.view().stream()
-                                                .filter(row -> row.toString().contains("streaming"))
+                                && cluster
+                                                .members()
+                                                .getFirst()
+                                                .rest()
+                                                .json("/cluster")
+                                                .at("members")
+                                                .items()
+                                                .stream()
+                                                .filter(row ->
+                                                        row.at("state").text().equals("streaming"))
                                                 .count()
                                         == 2);
         Member old =
