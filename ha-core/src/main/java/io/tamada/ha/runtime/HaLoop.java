@@ -35,6 +35,7 @@ final class HaLoop {
     private final WatchdogController watchdogController;
     private final Stopwatch watch;
     private final DecisionLog log;
+    private final ElectionRehearsal rehearsal = new ElectionRehearsal();
 
     private Memory memory = Memory.EMPTY;
     private long nextCycleNanos;
@@ -139,6 +140,7 @@ final class HaLoop {
         journal.note(seen, step, "");
         nextCycleNanos = context.time().nanos() + atMost.toNanos();
         publish(seen, step, nextCycleNanos);
+        rehearsal.afterCycle(seen);
     }
 
     private Evidence done(Observation seen, Step step) throws InterruptedException {

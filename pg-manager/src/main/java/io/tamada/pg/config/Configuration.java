@@ -734,7 +734,11 @@ public final class Configuration implements AutoCloseable {
             boolean usersOwn =
                     memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
             memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
-            return isReady(instance) ? putInForce(instance, ordered, by) : OrderResult.DONE;
+            // Clients wait for this before a promotion, and usually there is nothing to write.
+            boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
+            return !isReady(instance) || (unchanged && ordered.equals(synchronousNames(instance)))
+                    ? OrderResult.DONE
+                    : putInForce(instance, ordered, by);
         } catch (IOException e) {
             memory.ordered.useSynchronousNames(before);
             return new OrderResult.Failed("could not write the configuration: " + e);

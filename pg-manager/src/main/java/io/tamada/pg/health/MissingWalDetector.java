@@ -127,7 +127,7 @@ public final class MissingWalDetector {
         if (process == null || progress == null) {
             return;
         }
-        if (!process.children().isEmpty()) {
+        if (!process.listedChildren().isEmpty()) {
             synchronized (this) {
                 error = Objects.requireNonNullElse(error, "restore_command is still running");
             }
@@ -145,7 +145,7 @@ public final class MissingWalDetector {
         OsProcess known = startup;
         if (known == null || !known.isAlive()) {
             known =
-                    postmaster.children().stream()
+                    postmaster.listedChildren().stream()
                             .filter(child -> Progress.of(child.title()) != null)
                             .findFirst()
                             .orElse(null);

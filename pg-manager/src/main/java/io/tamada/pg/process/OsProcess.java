@@ -161,6 +161,24 @@ public record OsProcess(long pid, long startTicks) {
         return result;
     }
 
+    /// Like [#children] for a single-threaded process, but without a scan of all processes. The
+    /// kernel may omit a child while others exit, so nothing that protects data may rely on it.
+    public List<OsProcess> listedChildren() {
+        List<OsProcess> result = new ArrayList<>();
+        try {
+            for (String child :
+                    Files.readString(entry("task/" + pid + "/children")).split(" ", -1)) {
+                OsProcess live = child.isBlank() ? null : of(Long.parseLong(child));
+                if (live != null) {
+                    result.add(live);
+                }
+            }
+            return result;
+        } catch (IOException _) {
+            return children();
+        }
+    }
+
     /// Returns the visible live processes that were started as one of these executables.
     public static List<OsProcess> named(Collection<String> programs) {
         List<OsProcess> result = new ArrayList<>();

@@ -1,0 +1,67 @@
+package io.tamada.ha.runtime;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.policy.HaPolicy;
+import io.tamada.ha.policy.Evidence;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.policy.StoreAnswer;
+import java.util.List;
+
+/// Has the policy decide once on an imagined switchover to this standby, and discards the result.
+/// The JVM then loads and links the election rules now, and not while clients wait for a primary.
+final class ElectionRehearsal {
+
+    private static final System.Logger LOG = System.getLogger("io.tamada.ha");
+
+    private boolean done;
+
+    /// @param seen the observation with which a cycle has ended
+    void afterCycle(Observation seen) {
+        if (done
+                || !(seen.postgres() instanceof LocalPostgres.Standby standby
+                        && standby.isStreaming())
+                || !(seen.store() instanceof StoreAnswer.Seen(ClusterView view))
+                || !(view.leaderName() instanceof MemberName leader)
+                || seen.lease() != null) {
+            return;
+        }
+        done = true;
+        ClusterView released =
+                view.toBuilder()
+                        .leader(LeaderKey.free())
+                        .status(view.status().withOptime(standby.position()))
+                        .failover(new FailoverRequest.Switchover(leader, seen.me().name(), null))
+                        .build();
+        String decision = new HaPolicy().decide(with(seen, released)).says();
+        LOG.log(System.Logger.Level.DEBUG, "rehearsed a switchover: {0}", decision);
+    }
+
+    private static Observation with(Observation seen, ClusterView view) {
+        return new Observation(
+                seen.me(),
+                seen.settings(),
+                seen.ownConfig(),
+                new StoreAnswer.Seen(view),
+                seen.capabilities(),
+                seen.postgres(),
+                null,
+                false,
+                seen.task(),
+                List.of(),
+                seen.watchdogHealthy(),
+                seen.storage(),
+                seen.missingWal(),
+                seen.data(),
+                seen.health(),
+                seen.ping(),
+                false,
+                Evidence.NONE,
+                seen.memory(),
+                seen.now(),
+                seen.wall());
+    }
+}
