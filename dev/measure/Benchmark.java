@@ -67,7 +67,7 @@ public final class Benchmark {
         int runs = Integer.parseInt(flags.value("runs").orElse("1"));
         benchmark.fillStartCache();
         for (int run = 1; run <= runs && !Thread.interrupted(); run++) {
-            if (Stream.of("idle", "requests", "recovery", "failover", "dcs")
+            if (Stream.of("idle", "requests", "recovery", "handover", "failover", "dcs")
                     .anyMatch(part -> wants(flags, part))) {
                 benchmark.run(run, run == 1, flags);
             }
@@ -213,6 +213,9 @@ public final class Benchmark {
             }
             if (!contender.isEmbedded() && wants(flags, "recovery")) {
                 play(contender, Trial::recover);
+            }
+            if (!contender.isEmbedded() && wants(flags, "handover")) {
+                play(contender, Trial::handOver);
             }
             if (!contender.isEmbedded() && wants(flags, "failover")) {
                 play(contender, Trial::failOver);

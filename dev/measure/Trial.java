@@ -203,6 +203,17 @@ final class Trial implements AutoCloseable {
             missing += gap(Measure.POSTMASTER_KILLED, primary()::killPostmaster, () -> {});
             restartAgent();
             awaitHealthy();
+        }
+        contender.measured(Measure.OTHERS_LOST, missing);
+        stopWriting();
+    }
+
+    /// Runs the planned changes of the primary.
+    void handOver() throws IOException, InterruptedException, SQLException {
+        startWriting("handover");
+        int missing = 0;
+        for (int i = 0; i < REPEATS; i++) {
+            awaitHealthy();
             missing += gap(Measure.SWITCHOVER, this::switchOverAndSettle, () -> {});
             Member stopped = primary();
             missing += gap(Measure.AGENT_STOPPED, stopped::terminate, () -> startAgain(stopped));

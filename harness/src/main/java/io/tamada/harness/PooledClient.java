@@ -1,5 +1,7 @@
 package io.tamada.harness;
 
+import io.tamada.ha.time.SystemTime;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +18,7 @@ public final class PooledClient implements AutoCloseable {
 
     private static final long PAUSE_MILLIS = 10;
 
+    private final TimeSource time = new SystemTime();
     private final PgBouncer pooler;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<String> errors = new CopyOnWriteArrayList<>();
@@ -32,9 +35,9 @@ public final class PooledClient implements AutoCloseable {
             try (Connection connection = pooler.connect();
                     Statement statement = connection.createStatement()) {
                 while (!pause()) {
-                    long sent = System.nanoTime();
+                    long sent = time.nanos();
                     statement.execute("INSERT INTO written VALUES (-1)");
-                    longestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
+                    longestNanos.accumulateAndGet(time.nanos() - sent, Math::max);
                     commits.incrementAndGet();
                 }
             } catch (SQLException e) {

@@ -459,7 +459,7 @@ class PoolerTest {
         }
 
         awaitPointsAt(beside(standby), primary);
-        standby.killHost();
+        cluster.members().forEach(Member::killHost);
     }
 
     enum Step {

@@ -25,7 +25,7 @@ final class ElectionRehearsal {
                 || !(seen.postgres() instanceof LocalPostgres.Standby standby
                         && standby.isStreaming())
                 || !(seen.store() instanceof StoreAnswer.Seen(ClusterView view))
-                || !(view.leaderName() instanceof MemberName leader)
+                || !(view.leader() instanceof LeaderKey.HeldBy(MemberName leader, _, _))
                 || seen.lease() != null) {
             return;
         }

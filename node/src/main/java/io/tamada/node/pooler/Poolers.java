@@ -54,6 +54,10 @@ public final class Poolers implements AutoCloseable {
     private final List<Instance> instances;
     private final AtomicReference<Wanted> wanted = new AtomicReference<>(Wanted.UNKNOWN);
     private final Semaphore wakeUps = new Semaphore(0);
+
+    /// Has a permit after the wanted state has changed.
+    private final Semaphore changes = new Semaphore(0);
+
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable HaNode node;
@@ -139,7 +143,7 @@ public final class Poolers implements AutoCloseable {
                             "No other member has become the primary. This member's PgBouncer will not follow the next one until the agent is started again");
                     resume();
                 }
-                Thread.sleep(POLL_WHILE_PAUSED);
+                boolean _ = changes.tryAcquire(POLL_WHILE_PAUSED.toMillis(), TimeUnit.MILLISECONDS);
             }
             awaitPass(LAST_PASS);
         } catch (InterruptedException _) {
@@ -245,6 +249,8 @@ public final class Poolers implements AutoCloseable {
             wakeUps.release();
         } else if (!next.equals(before)) {
             instances.forEach(Instance::wake);
+            changes.drainPermits();
+            changes.release();
         }
     }
 
