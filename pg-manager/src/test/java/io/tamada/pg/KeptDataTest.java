@@ -1,6 +1,7 @@
 package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
@@ -15,6 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Data of a real server that is not the agent's to delete, move or start.
 @Tag("integration")
@@ -119,6 +124,34 @@ class KeptDataTest extends ServerFixture {
         standby.succeed(
                 new PostgresTask.StartStandby(primary.upstream(), false, TestServer.PATIENCE));
         standby.awaitStreaming();
+    }
+
+    @Test
+    @Tag("full")
+    void whatCannotBeKeptBesideTheWalVolumeIsKeptBesideTheData(
+            @TempDir(factory = OtherFileSystem.class) Path mounts) throws IOException {
+        Path wal = mounts.resolve("wal");
+        Files.writeString(
+                Files.createDirectories(wal.resolve("archive_status")).resolve("old.ready"), "old");
+        TestServer primary = server("one");
+        TestServer standby =
+                server("two", Map.of("basebackup", List.of("no-sync", "waldir=" + wal)));
+        primary.bootstrap();
+        Files.setAttribute(mounts, "unix:mode", 0500);
+
+        standby.succeed(new PostgresTask.Reinitialize(primary.upstream(), false));
+
+        assertThat(folder.resolve("two.wal.kept/archive_status/old.ready")).hasContent("old");
+    }
+
+    static final class OtherFileSystem implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+                throws IOException {
+            Path memory = Path.of("/dev/shm");
+            assumeTrue(Files.isWritable(memory), "/dev/shm is not writable");
+            return Files.createTempDirectory(memory, "wal");
+        }
     }
 
     @Test

@@ -118,4 +118,17 @@ class ServerReadBackTest extends ServerFixture {
         await(server, instance);
         instance.sql.close();
     }
+
+    @Test
+    @Tag("full")
+    void theOldestVersionIsReadBackToo() {
+        TestServer server = server("one", UnpackedServer.settings("9.6"));
+        server.bootstrap();
+        server.sql("ALTER SYSTEM SET wal_keep_segments = 77");
+        server.sql("SELECT pg_reload_conf()");
+        PostgresInstance instance = server.site();
+
+        assertThat(await(server, instance, "parameter_overridden")).contains("wal_keep_segments");
+        instance.sql.close();
+    }
 }

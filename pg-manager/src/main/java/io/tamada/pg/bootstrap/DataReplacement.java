@@ -127,22 +127,9 @@ public final class DataReplacement {
             return;
         }
         if (Files.exists(wal)) {
-            moveTree(wal, target);
+            DataRemoval.moveTree(wal, target);
         }
         Files.createSymbolicLink(wal, target);
         AtomicFile.sync(instance.data.root());
-    }
-
-    private static void moveTree(Path from, Path to) throws IOException {
-        if (Files.isDirectory(from)) {
-            Files.createDirectories(to);
-            for (Path entry : DataDirectory.entries(from)) {
-                moveTree(entry, to.resolve(entry.getFileName()));
-            }
-            Files.delete(from);
-        } else {
-            Files.move(from, to);
-        }
-        AtomicFile.sync(to);
     }
 }

@@ -33,13 +33,13 @@ final class Leftovers {
         for (Path directory : directories) {
             List<Path> entries = inTheWay(directory, intent);
             if (!entries.isEmpty()) {
-                kept.add(DataRemoval.keep(directory, entries));
+                kept.add(DataRemoval.keep(directory, entries, asideName(instance, directory)));
             }
         }
         List<Path> foreign = instance.data.hasData() ? List.of() : instance.data.foreignEntries();
         // Without any trace of PostgreSQL, data_dir is probably wrong.
         if (!foreign.isEmpty() && instance.data.hasRemains() && !instance.intents.kind().fills()) {
-            kept.add(DataRemoval.keep(instance.data.root(), foreign));
+            kept.add(DataRemoval.keep(instance.data.root(), foreign, instance.data.root()));
         }
         return kept;
     }
@@ -57,8 +57,8 @@ final class Leftovers {
                 return directory
                         + " contains the data directory, and must be empty: choose another location";
             }
-            Path parent = directory.getParent();
-            if (!Files.isWritable(directory) || parent == null || !Files.isWritable(parent)) {
+            if (!Files.isWritable(directory)
+                    || !hasWritableParent(asideName(instance, directory))) {
                 return directory
                         + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it";
             }
@@ -68,6 +68,20 @@ final class Leftovers {
             }
         }
         return null;
+    }
+
+    /// The parent of a volume's mount point is usually not writable. Its files then go next to the
+    /// data directory.
+    private static Path asideName(PostgresInstance instance, Path directory) {
+        Path root = instance.data.root();
+        return hasWritableParent(directory)
+                ? directory
+                : root.resolveSibling(root.getFileName() + "." + directory.getFileName());
+    }
+
+    private static boolean hasWritableParent(Path path) {
+        Path parent = path.getParent();
+        return parent != null && Files.isWritable(parent);
     }
 
     private static List<Path> inTheWay(Path directory, Intent intent) throws IOException {

@@ -111,9 +111,10 @@ public final class DataRemoval {
         }
     }
 
-    /// Moves entries of a directory to `….kept`, `….kept.2` and so on, and returns that directory.
-    public static Path keep(Path directory, List<Path> entries) throws IOException {
-        Path aside = moveEntries(directory, entries, ".kept");
+    /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
+    /// directory.
+    public static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
+        Path aside = moveEntries(name, entries, ".kept");
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Moved files of unknown origin from {0} to {1}",
@@ -134,9 +135,34 @@ public final class DataRemoval {
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
         for (Path entry : entries) {
-            Files.move(entry, aside.resolve(entry.getFileName()));
+            moveTree(entry, aside.resolve(entry.getFileName()));
         }
         return aside;
+    }
+
+    /// Moves a file or directory durably, also to another file system or into an existing
+    /// directory.
+    public static void moveTree(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
+                && (Files.exists(to) || !isSameDevice(from, to.getParent()))) {
+            Files.createDirectories(to);
+            for (Path entry : DataDirectory.entries(from)) {
+                moveTree(entry, to.resolve(entry.getFileName()));
+            }
+            Files.delete(from);
+        } else {
+            Files.move(from, to);
+        }
+        if (Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS)
+                || Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
+            AtomicFile.sync(to);
+        }
+    }
+
+    private static boolean isSameDevice(Path one, @Nullable Path other) throws IOException {
+        return other != null
+                && Files.exists(other)
+                && Files.getFileStore(one).equals(Files.getFileStore(other));
     }
 
     private static Path freeName(Path directory, String suffix) {
