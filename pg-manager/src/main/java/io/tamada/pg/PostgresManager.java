@@ -147,10 +147,11 @@ public final class PostgresManager implements PostgresControl {
         walDetector = new MissingWalDetector(time, changes);
         look = new ServerStateProbe(time, memory, changes, walDetector, slotProof);
         health = new HealthWatch(time, memory, walDetector, changes, () -> instance);
-        readBack = new ServerReadBack(time);
+
         checkpoint = new PromotionCheckpoint(time, changes);
         target = new TargetTimeline(time);
         configuration = new Configuration(time, memory, callbacks, target, changes, () -> instance);
+        readBack = new ServerReadBack(time, configuration::editedFiles);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerReadBackTest extends ServerFixture {
 
     private final ManualTime time = new ManualTime();
-    private final ServerReadBack readBack = new ServerReadBack(time);
+    private final ServerReadBack readBack = new ServerReadBack(time, List::of);
 
     /// Returns the messages once exactly these codes are reported.
     private String await(TestServer server, PostgresInstance instance, String... codes) {

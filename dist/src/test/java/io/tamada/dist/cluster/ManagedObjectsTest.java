@@ -10,7 +10,9 @@ import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -79,6 +81,35 @@ class ManagedObjectsTest {
                 "the alarm ends",
                 Cluster.TIMEOUT,
                 () -> !alarms(primary).contains("replication_slots_differ"));
+    }
+
+    @Test
+    void whatWasChangedBehindTheAgentIsReportedUntilItIsUndone() throws Exception {
+        Cluster cluster =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(Dcs.etcd(clusters.etcd(folder).port()))
+                        .parameters("work_mem: 8MB")
+                        .start();
+        Member primary = cluster.awaitPrimary();
+        primary.query("ALTER SYSTEM SET work_mem = '9MB'");
+        Files.writeString(
+                primary.data().resolve("pg_hba.conf"),
+                "host all all 10.0.0.0/8 reject\n",
+                StandardOpenOption.APPEND);
+        primary.query("SELECT pg_reload_conf()");
+        Eventually.await(
+                "both are reported",
+                Cluster.TIMEOUT,
+                () ->
+                        alarms(primary)
+                                .matches(".*parameter_overridden.*configuration_file_edited.*"));
+        assertThat(alarms(primary)).contains("work_mem", "pg_hba.conf");
+
+        primary.query("ALTER SYSTEM RESET work_mem");
+        assertThat(primary.rest().post("/reload", Map.of()).statusCode()).isEqualTo(202);
+        Eventually.await(
+                "no alarm is left", Cluster.TIMEOUT, () -> !alarms(primary).contains("code"));
     }
 
     @Test

@@ -26,9 +26,11 @@ import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.PgVersion;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +67,8 @@ public final class Configuration implements AutoCloseable {
 
     /// What was last written; null before that.
     private volatile @Nullable Plan written;
+
+    private volatile InstalledFiles installed = InstalledFiles.NONE;
 
     /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
@@ -253,6 +257,19 @@ public final class Configuration implements AutoCloseable {
         markForReload(instance.files.writeHba(plan.choice().config().hba(), parameters));
         markForReload(instance.files.writeIdent(plan.choice().config().ident(), parameters));
         written = plan;
+        Map<Path, @Nullable List<String>> rules = new HashMap<>();
+        rules.put(instance.files.hba(), plan.choice().config().hba());
+        rules.put(instance.files.ident(), plan.choice().config().ident());
+        rules.values().removeIf(lines -> lines == null || lines.isEmpty());
+        installed =
+                InstalledFiles.of(
+                        Stream.concat(Stream.of(instance.files.conf()), rules.keySet().stream())
+                                .toList());
+    }
+
+    /// Returns the files that no longer have what the agent wrote. A bootstrap changes them itself.
+    public List<Path> editedFiles() {
+        return memory.creation.isBootstrapping() ? List.of() : installed.edited();
     }
 
     /// An override that is in effect on a primary is removed only on the policy's order. The policy
@@ -826,7 +843,11 @@ public final class Configuration implements AutoCloseable {
         if (role.isPrimary()) {
             memory.role.followsNobody();
         }
-        return rewriteRunning(instance, by, false);
+        OrderResult result = rewriteRunning(instance, by, false);
+        if (result instanceof OrderResult.Failed) {
+            memory.files.requestRewrite();
+        }
+        return result;
     }
 
     /// Takes over a server that was running before this manager started. Runs `on_start` for it

@@ -1,5 +1,6 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.reconcile.Reconciler;
@@ -7,6 +8,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,13 +16,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks in the background that the running server is in no [ServerCondition]. Only an operator
-/// can end one, so there is no order to give.
+/// Checks in the background that the running server is in no [ServerCondition], and that its files
+/// are as the agent wrote them. Only an operator can end a difference, so there is no order to
+/// give.
 public final class ServerReadBack {
 
     private static final System.Logger LOG = System.getLogger(ServerReadBack.class.getName());
+
+    private static final AlarmCode EDITED = AlarmCode.warning("configuration_file_edited");
 
     /// Long enough for standbys to connect after a start or a promotion.
     private static final Duration GRACE = Duration.ofSeconds(15);
@@ -36,12 +43,21 @@ public final class ServerReadBack {
     private final TimeSource time;
     private final Map<ServerCondition, Reconciler> conditions =
             new EnumMap<>(ServerCondition.class);
+    private final Supplier<List<Path>> editedFiles;
+    private final Reconciler edits;
     private @Nullable Subject subject;
     private Deadline due;
     private boolean checking;
-    private String loggedError = "";
+    private int failures;
 
-    public ServerReadBack(TimeSource time) {
+    public ServerReadBack(TimeSource time, Supplier<List<Path>> editedFiles) {
+        this.editedFiles = editedFiles;
+        edits =
+                new Reconciler(
+                        time,
+                        EDITED,
+                        GRACE,
+                        "put the change into the cluster's configuration, then run tamadactl reload to write the file again");
         this.time = time;
         due = Deadline.after(time, INTERVAL);
         for (ServerCondition condition : ServerCondition.values()) {
@@ -56,7 +72,7 @@ public final class ServerReadBack {
         if (server == null) {
             if (!(seen instanceof LocalPostgres.Unresponsive)) {
                 subject = null;
-                conditions.values().forEach(condition -> condition.retainOnly(List.of()));
+                all().forEach(condition -> condition.retainOnly(List.of()));
             }
             return;
         }
@@ -78,11 +94,19 @@ public final class ServerReadBack {
         PostgresInstance instance = checked.instance();
         String error = "";
         try {
+            record(
+                    checked,
+                    edits,
+                    editedFiles.get().stream()
+                            .map(file ->
+                                    file
+                                            + " differs from what the agent wrote, and the change will be lost")
+                            .toList());
             for (ServerCondition condition : ServerCondition.values()) {
                 try {
                     record(
                             checked,
-                            condition,
+                            Objects.requireNonNull(conditions.get(condition)),
                             instance.sql.call(server ->
                                     condition.differences(server, version, instance.files.conf())));
                 } catch (SQLException e) {
@@ -90,13 +114,11 @@ public final class ServerReadBack {
                 }
             }
         } finally {
-            ended(checked, error);
+            ended(error);
         }
     }
 
-    private synchronized void record(
-            Subject checked, ServerCondition condition, List<String> found) {
-        Reconciler differences = Objects.requireNonNull(conditions.get(condition));
+    private synchronized void record(Subject checked, Reconciler differences, List<String> found) {
         if (checked.equals(subject)) {
             differences.retainOnly(found);
             found.forEach(difference -> differences.observed(difference, difference));
@@ -104,20 +126,23 @@ public final class ServerReadBack {
         }
     }
 
-    private synchronized void ended(Subject checked, String error) {
+    private synchronized void ended(String error) {
         checking = false;
-        if (!error.isEmpty() && !error.equals(loggedError) && checked.equals(subject)) {
+        failures = error.isEmpty() ? 0 : failures + 1;
+        // One failure is expected when the server stops during a check.
+        if (failures == 2) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not check the configuration of the running server: {0}",
                     error);
         }
-        loggedError = error;
     }
 
     public List<Problem> problems() {
-        return conditions.values().stream()
-                .flatMap(condition -> condition.problems().stream())
-                .toList();
+        return all().flatMap(condition -> condition.problems().stream()).toList();
+    }
+
+    private Stream<Reconciler> all() {
+        return Stream.concat(conditions.values().stream(), Stream.of(edits));
     }
 }
