@@ -341,6 +341,8 @@ class ConfigurationMistakesTest {
                             "CREATE TABLE public.diverged ()\n",
                             Programs.postgres().resolve("postgres"),
                             "--single",
+                            "-c",
+                            "synchronous_commit=local",
                             "-D",
                             leader.data(),
                             "postgres");
