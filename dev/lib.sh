@@ -90,6 +90,22 @@ require_mirror() {
     [ -n "$mirror" ] || fail "no Debian mirror found in this host's package sources; add one and run apt-get update"
 }
 
+# Exports TAMADA_NEW_BIN_DIR, the programs to upgrade to: an installed PostgreSQL 18, or one that is unpacked where the members' user
+# can read it, because it cannot be moved. Call find_member_user first.
+require_newer_postgresql() {
+    local bin=usr/lib/postgresql/18/bin servers=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
+    if [ -z "${TAMADA_NEW_BIN_DIR:-}" ] && [ -x "/$bin/pg_upgrade" ]; then
+        TAMADA_NEW_BIN_DIR=/$bin
+    elif [ -z "${TAMADA_NEW_BIN_DIR:-}" ]; then
+        [ -z "$user" ] || servers=/var/cache/tamada/servers
+        require_package_lists
+        (umask 022 && TAMADA_SERVERS=$servers "$repository/dev/servers/install" postgresql-18) ||
+            fail "cannot unpack PostgreSQL 18; set TAMADA_NEW_BIN_DIR to the programs of a later major version"
+        TAMADA_NEW_BIN_DIR=$servers/postgresql-18/$bin
+    fi
+    export TAMADA_NEW_BIN_DIR
+}
+
 require_maven() {
     # Suppresses the JVM warnings that Maven's own libraries cause in every run.
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}"

@@ -57,7 +57,7 @@ public final class Demo {
     }
 
     /// @param arguments working directory, distribution, PostgreSQL binary directory, number of
-    ///   members, then any of `sync`, `keep`, `check`, `pooler`
+    ///   members, then any of `sync`, `keep`, `check`, `pooler`, `upgrade`
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path folder = Path.of(arguments[0]);
@@ -65,7 +65,7 @@ public final class Demo {
         boolean synchronous = flags.contains("sync");
         Cluster cluster = new ClusterBuilder(folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]))
                 .members(Integer.parseInt(arguments[3]))
-                .timings(flags.contains("pooler") ? Timings.TESTS : Timings.FAST)
+                .timings(flags.contains("pooler") || flags.contains("upgrade") ? Timings.TESTS : Timings.FAST)
                 .dynamic("synchronous_mode: " + synchronous)
                 .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));
@@ -73,6 +73,9 @@ public final class Demo {
         if (flags.contains("pooler")) {
             Path pgbouncer = folder.resolve("pgbouncer/bin/pgbouncer");
             System.exit(new PoolerDemo(cluster, Path.of(arguments[2])).run(pgbouncer) ? 0 : 1);
+        }
+        if (flags.contains("upgrade")) {
+            System.exit(new UpgradeDemo(cluster).run(Path.of(System.getenv("TAMADA_NEW_BIN_DIR"))) ? 0 : 1);
         }
         boolean good = new Demo(cluster, folder, synchronous).run(flags.contains("keep"));
         if (flags.contains("keep") && good) {

@@ -22,4 +22,6 @@ module io.tamada.client {
             io.tamada.ctl;
     exports io.tamada.client.internal.sql to
             io.tamada.ctl;
+    exports io.tamada.client.internal.upgrade to
+            io.tamada.ctl;
 }

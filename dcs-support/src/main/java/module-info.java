@@ -1,5 +1,7 @@
 /// Code shared by the DCS backends: Patroni's key layout and JSON formats, and an implementation of
 /// the DCS interface on top of key-value operations.
+// The modules of the qualified export are built later, so the compiler cannot resolve them.
+@SuppressWarnings("module")
 module io.tamada.dcs {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
@@ -9,4 +11,8 @@ module io.tamada.dcs {
     exports io.tamada.dcs;
     exports io.tamada.dcs.health;
     exports io.tamada.dcs.tls;
+    exports io.tamada.dcs.upgrade to
+            io.tamada.client,
+            io.tamada.node,
+            io.tamada.pg;
 }

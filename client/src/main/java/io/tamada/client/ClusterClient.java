@@ -15,6 +15,7 @@ import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.config.ConfigPast;
 import io.tamada.client.internal.config.ConfigReview;
+import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.dcs.Subscription;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -255,6 +257,44 @@ public final class ClusterClient implements AutoCloseable {
     /// source cluster first; otherwise both accept writes (split-brain).
     public OperationResult promoteCluster() {
         return checked(() -> new ClusterRoleChange(access, null).run());
+    }
+
+    /// Checks on every member whether a major upgrade is possible. Changes nothing.
+    public UpgradePlan checkUpgrade(UpgradeOptions options) {
+        return new MajorUpgrade(access).check(options);
+    }
+
+    /// Upgrades PostgreSQL to another major version, and waits for the agents. They go on if this
+    /// call ends.
+    ///
+    /// The outcome is [Outcome#REFUSED] if the check finds a problem or the agents have rolled
+    /// back.
+    public OperationResult upgrade(UpgradeOptions options) {
+        MajorUpgrade upgrade = new MajorUpgrade(access);
+        return checked(() ->
+                upgrade.rejoin(options)
+                        .orElseGet(() -> {
+                            var _ = upgrade.check(options);
+                            return upgrade.start();
+                        }));
+    }
+
+    /// Returns the state of the current or last major upgrade; empty if there has been none.
+    public Optional<UpgradeStatus> upgradeStatus() {
+        return new MajorUpgrade(access).status();
+    }
+
+    /// Returns to the version before an unfinished major upgrade.
+    ///
+    /// @param discardWrites true to roll back even after the new primary has started, which
+    ///   discards its commits. The upgraded data is kept beside each data directory
+    public OperationResult rollBackUpgrade(boolean discardWrites) {
+        return checked(() -> new MajorUpgrade(access).rollBack(discardWrites));
+    }
+
+    /// Upgrades the held standby and deletes the old data. There is no rollback afterwards.
+    public OperationResult finishUpgrade() {
+        return checked(() -> new MajorUpgrade(access).finish());
     }
 
     private LeaderChange leaderChange() {

@@ -55,6 +55,12 @@ public final class LocalConfiguration {
         return waiting.isEmpty() ? this : new LocalConfiguration(this, document);
     }
 
+    /// Returns this configuration with settings replaced as by [ConfigDocument#patched]. They are
+    /// not validated.
+    public LocalConfiguration patched(ConfigDocument patch) {
+        return new LocalConfiguration(this, document().patched(patch));
+    }
+
     /// Returns the catalogue for the available DCS providers.
     static Catalogue catalogueFor(DcsProviders providers) {
         Map<String, List<StoreSetting>> stores = new HashMap<>();

@@ -300,6 +300,10 @@ final class PostgresSettingsList {
                                         TEXT,
                                         "Command run before promotion. The promotion is aborted if it fails or exceeds `pg_ctl_timeout`."),
                                 both(
+                                        "postgresql.post_upgrade",
+                                        TEXT,
+                                        "Command run on the leader before the primary starts after a [major upgrade](upgrades.md#wal-archive) or its rollback. Limited to `pg_ctl_timeout`."),
+                                both(
                                         "postgresql.before_stop",
                                         TEXT,
                                         "Command run before PostgreSQL is stopped. Limited to `pg_ctl_timeout`.")));

@@ -8,8 +8,8 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
+import io.tamada.node.upgrade.LocalServer;
 import io.tamada.pg.ConfigurationCheck;
-import io.tamada.pg.PostgresManager;
 import io.tamada.rest.ConfigService;
 import java.time.Duration;
 import java.util.List;
@@ -18,16 +18,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
-record ConfigRequests(HaNode node, LiveSettings live, PostgresManager postgres, DynamicCache cache)
+record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, DynamicCache cache)
         implements ConfigService {
 
     private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
 
-    ConfigRequests {
-        postgres.useMembers(() -> connUrls(node.status().view()));
-    }
-
-    private static List<String> connUrls(@Nullable ClusterView view) {
+    static List<String> connUrls(@Nullable ClusterView view) {
         return view == null
                 ? List.of()
                 : view.members().values().stream()
@@ -54,7 +50,7 @@ record ConfigRequests(HaNode node, LiveSettings live, PostgresManager postgres, 
 
     private ConfigurationCheck ownCheck(ClusterSettings cluster) throws InterruptedException {
         try {
-            return postgres.check(live.candidate(cluster), cluster);
+            return server.manager().check(live.candidate(cluster), cluster);
         } catch (IllegalArgumentException e) {
             return new ConfigurationCheck(
                     List.of(e.getMessage() + "; the whole postgresql section would be ignored"),
@@ -83,7 +79,7 @@ record ConfigRequests(HaNode node, LiveSettings live, PostgresManager postgres, 
     void awaitReload(Duration atMost) throws InterruptedException {
         Deadline by = Deadline.after(node.time(), atMost);
         var _ = node.freshStatus(atMost);
-        if (postgres.awaitConfigured(by)) {
+        if (server.manager().awaitConfigured(by)) {
             var _ = node.freshStatus(by.remaining());
         }
     }

@@ -2,14 +2,15 @@ package io.tamada.node;
 
 import io.tamada.citus.CitusSettings;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
+import io.tamada.node.upgrade.UpgradableAgent;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.RestSettings;
@@ -24,8 +25,11 @@ final class LiveSettings {
 
     private static final System.Logger LOG = System.getLogger(LiveSettings.class.getName());
 
+    /// As the user has written it.
+    private volatile LocalConfiguration given;
+
     private volatile LocalConfiguration local;
-    private volatile @Nullable HaAgent agent;
+    private volatile @Nullable UpgradableAgent agent;
     private volatile @Nullable MemberSettings lastMember;
     private volatile Function<PostgresSettings, String> address = PostgresSettings::connUrl;
     private @Nullable Inputs lastInputs;
@@ -35,19 +39,44 @@ final class LiveSettings {
     private record Inputs(PostgresSettings postgres, RestSettings rest) {}
 
     LiveSettings(LocalConfiguration local) {
-        this.local = local;
+        this.given = local;
+        this.local = UpgradedPrograms.applied(local);
     }
 
     LocalConfiguration local() {
         return local;
     }
 
-    void use(LocalConfiguration changed) {
-        local = changed;
+    LocalConfiguration given() {
+        return given;
+    }
+
+    synchronized void use(LocalConfiguration changed) {
+        given = changed;
+        local = UpgradedPrograms.applied(changed);
+    }
+
+    /// Called when a major upgrade or its rollback has replaced the data.
+    synchronized void choosePrograms() {
+        use(given);
+    }
+
+    /// Returns the effective `postgresql` section.
+    ConfigDocument section(ClusterSettings cluster) {
+        LocalConfiguration own = local;
+        return PostgresSettings.merge(
+                own.usable(cluster.document(), new ArrayList<>()).section("postgresql"),
+                own.document().section("postgresql"));
+    }
+
+    /// Returns the agent's last view of the cluster; null before the first.
+    @Nullable ClusterView view() {
+        UpgradableAgent running = agent;
+        return running == null ? null : running.status().view();
     }
 
     /// Sets the agent to notify when the dynamic configuration changes the member settings.
-    void follow(HaAgent running) {
+    void follow(UpgradableAgent running) {
         agent = running;
     }
 
@@ -100,7 +129,7 @@ final class LiveSettings {
     @Nullable PostgresSettings effective(ClusterSettings cluster) {
         try {
             PostgresSettings settings = postgres(cluster);
-            HaAgent running = agent;
+            UpgradableAgent running = agent;
             MemberSettings before = lastMember;
             MemberSettings member =
                     member(settings, RestSettings.of(local.document().section("restapi")));
@@ -137,7 +166,7 @@ final class LiveSettings {
     }
 
     private synchronized void updateAddress() {
-        HaAgent running = agent;
+        UpgradableAgent running = agent;
         MemberSettings before = lastMember;
         Inputs inputs = lastInputs;
         if (running != null

@@ -30,7 +30,9 @@ public final class NodeChecks {
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
         List<Finding> findings = new ArrayList<>(configuration.findings());
         if (!configuration.isRefused()) {
-            Preflight preflight = new Preflight(configuration, environment);
+            UpgradedPrograms.notice(configuration).ifPresent(findings::add);
+            Preflight preflight =
+                    new Preflight(UpgradedPrograms.applied(configuration), environment);
             findings.addAll(preflight.files());
             if (ports) {
                 findings.addAll(preflight.ports());
@@ -106,7 +108,7 @@ public final class NodeChecks {
                         .toAbsolutePath();
         DiagnosticContext context =
                 new DiagnosticContext(
-                        configuration,
+                        UpgradedPrograms.applied(configuration),
                         findings,
                         environment,
                         machine,

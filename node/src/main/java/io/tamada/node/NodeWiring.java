@@ -24,8 +24,12 @@ import io.tamada.node.log.JournalSettings;
 import io.tamada.node.log.Redactor;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.node.pooler.Poolers;
+import io.tamada.node.upgrade.LocalServer;
+import io.tamada.node.upgrade.MemberParts;
+import io.tamada.node.upgrade.UpgradableAgent;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
+import io.tamada.pg.upgrade.LocalUpgrade;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.PeerSettings;
@@ -101,10 +105,19 @@ final class NodeWiring {
         RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
 
         SwappablePeers peers = added(ofAgent, new SwappablePeers(peers(local)));
-        PostgresManager postgres =
-                added(ofAgent, new PostgresManager(postgresSettings, time, live::effective));
-        postgres.expect(settings);
-        refuseUnusable(postgres);
+        LocalServer server =
+                new LocalServer(cluster -> manager(live, cluster), settings, live::choosePrograms);
+        ofAgent.add(server::forget);
+        PostgresManager postgres = server.manager();
+        LocalUpgrade disk =
+                new LocalUpgrade(
+                        local.scope(),
+                        local.name(),
+                        first.dataDir(),
+                        () -> live.section(server.settings()));
+        if (disk.stage().isSettled()) {
+            refuseUnusable(postgres);
+        }
         CompletableFuture<Boolean> duplicate = new CompletableFuture<>();
         DistributedConfigStore store =
                 added(
@@ -126,23 +139,42 @@ final class NodeWiring {
                 pooling == null
                         ? null
                         : added(parts, new Poolers(pooling, () -> psql(live.local()), peers, time));
-        PostgresControl server = live.addressedBy(postgres);
-        PostgresControl control = citus == null ? server : added(parts, citus).over(server);
+        if (citus != null) {
+            parts.add(citus);
+        }
 
-        HaAgent agent =
-                HaAgent.builder()
-                        .scope(local.scope())
-                        .member(live.member(postgresSettings, restSettings))
-                        .store(store)
-                        .postgres(poolers == null ? control : poolers.over(control))
-                        .problems(poolers == null ? List::of : poolers::problems)
-                        .peers(peers)
-                        .watchdog(watchdog)
-                        .time(time)
-                        .journal(journal == null ? JournalSink.NONE : journal)
-                        .config(dynamic)
-                        .software("tamada " + ProductVersion.OWN)
-                        .build();
+        String software = "tamada " + ProductVersion.OWN;
+        MemberParts.Engines engines =
+                (manager, cluster) -> {
+                    PostgresControl lent = LocalServer.lent(live.addressedBy(manager));
+                    PostgresControl control = citus == null ? lent : citus.over(lent);
+                    return HaAgent.builder()
+                            .scope(local.scope())
+                            .member(
+                                    live.member(
+                                            live.postgres(cluster),
+                                            RestSettings.of(
+                                                    live.local().document().section("restapi"))))
+                            .postgres(poolers == null ? control : poolers.over(control))
+                            .problems(poolers == null ? List::of : poolers::problems)
+                            .time(time)
+                            .journal(journal == null ? JournalSink.NONE : journal)
+                            .config(cluster.document())
+                            .software(software);
+                };
+        UpgradableAgent agent =
+                new UpgradableAgent(
+                        new MemberParts(
+                                local.name(),
+                                store,
+                                peers,
+                                watchdog,
+                                time,
+                                software,
+                                disk,
+                                server,
+                                poolers,
+                                engines));
         Reloaded everywhere =
                 next -> {
                     host.configure(next);
@@ -151,7 +183,7 @@ final class NodeWiring {
                     }
                     fencing.reload(next);
                     store.reload(next.document().section(next.storeSection()));
-                    postgres.readFilesAgain();
+                    server.readFilesAgain();
                 };
         RunningNode running =
                 new RunningNode(
@@ -160,7 +192,7 @@ final class NodeWiring {
                         agent,
                         peers,
                         host,
-                        new ConfigRequests(agent, live, postgres, cache),
+                        new ConfigRequests(agent, live, server, cache),
                         everywhere,
                         citus,
                         poolers);
@@ -176,6 +208,13 @@ final class NodeWiring {
         cache.follow(agent);
         running.start(duplicate, parts);
         return running;
+    }
+
+    private PostgresManager manager(LiveSettings live, ClusterSettings cluster) {
+        PostgresManager manager =
+                new PostgresManager(live.postgres(cluster), time, live::effective);
+        manager.useMembers(() -> ConfigRequests.connUrls(live.view()));
+        return manager;
     }
 
     private static <T extends AutoCloseable> T added(List<AutoCloseable> list, T part) {

@@ -4,8 +4,8 @@ import io.tamada.citus.Citus;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.ha.HaAgent;
 import io.tamada.node.pooler.Poolers;
+import io.tamada.node.upgrade.UpgradableAgent;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
@@ -35,7 +35,7 @@ final class RunningNode implements HostProgram {
 
     private final ConfigurationReader reader;
     private final LiveSettings live;
-    private final HaAgent agent;
+    private final UpgradableAgent agent;
     private final SwappablePeers peers;
     private final NodeHost host;
     private final ConfigRequests configs;
@@ -53,7 +53,7 @@ final class RunningNode implements HostProgram {
     RunningNode(
             ConfigurationReader reader,
             LiveSettings live,
-            HaAgent agent,
+            UpgradableAgent agent,
             SwappablePeers peers,
             NodeHost host,
             ConfigRequests configs,
@@ -71,7 +71,7 @@ final class RunningNode implements HostProgram {
         this.citus = citus;
     }
 
-    HaAgent agent() {
+    UpgradableAgent agent() {
         return agent;
     }
 
@@ -92,7 +92,8 @@ final class RunningNode implements HostProgram {
     ///
     /// @param duplicate completes when another agent has this member's name
     /// @param parts closed after the agent has terminated
-    void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts) {
+    void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts)
+            throws InterruptedException {
         var _ = duplicate.thenRun(this::refuseDuplicate);
         var _ =
                 agent.ended()
@@ -210,7 +211,7 @@ final class RunningNode implements HostProgram {
 
     /// Applies the whole configuration, or none of it if any part is rejected.
     private void apply(LocalConfiguration read) throws IOException {
-        LocalConfiguration before = live.local();
+        LocalConfiguration before = live.given();
         List<String> waiting = new ArrayList<>();
         LocalConfiguration next = read.reloadedOver(before, waiting);
         if (!waiting.isEmpty()) {
@@ -280,6 +281,19 @@ final class RunningNode implements HostProgram {
                         server.isOutdated(
                                 new Preflight(live.local(), System.getenv()).serverProgram()))
                 .isPresent();
+    }
+
+    @Override
+    public Map<String, Object> checkUpgrade(String binDir) throws InterruptedException {
+        return citus == null ? agent.check(Path.of(binDir).normalize()).document() : Map.of();
+    }
+
+    @Override
+    public Map<String, Object> upgradeFacts() throws InterruptedException {
+        String binDir = UpgradedPrograms.instead(live.given());
+        return binDir == null
+                ? Map.of("way_back", agent.isWayBack())
+                : Map.of("way_back", agent.isWayBack(), "bin_dir", binDir);
     }
 
     @Override

@@ -54,6 +54,19 @@ public interface HostProgram {
         return Optional.empty();
     }
 
+    /// Checks whether this member can be upgraded with the programs in a directory. Can take
+    /// minutes.
+    ///
+    /// @return the response to `POST /upgrade`; empty if upgrades are not supported
+    default Map<String, Object> checkUpgrade(String binDir) throws InterruptedException {
+        return Map.of();
+    }
+
+    /// Returns the response to `GET /upgrade`; empty if upgrades are not supported.
+    default Map<String, Object> upgradeFacts() throws InterruptedException {
+        return Map.of();
+    }
+
     /// Returns the number of queued log records.
     default int logQueueSize() {
         return 0;

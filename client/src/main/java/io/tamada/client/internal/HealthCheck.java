@@ -1,6 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.Verdict;
+import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
@@ -70,7 +71,9 @@ public record HealthCheck(
                             access.facts(reachable(view, health)),
                             latency,
                             dcs.ownStoreServers());
-            found.add(new Report(view.group(), health, check.verdicts()));
+            List<Verdict> verdicts = new ArrayList<>(check.verdicts());
+            verdicts.addAll(MajorUpgrade.verdicts(access, view));
+            found.add(new Report(view.group(), health, verdicts));
         }
         return found;
     }

@@ -41,6 +41,7 @@ public final class Commands {
         ALL.put("store-servers", StoreServersCommand::new);
         ALL.put("switchover", SwitchoverCommand::new);
         ALL.put("topology", TopologyCommand::new);
+        ALL.put("upgrade", UpgradeCommand::new);
         ALL.put("version", VersionCommand::new);
         ALL.put("watch", WatchCommand::new);
         ALL.put("why", WhyCommand::new);

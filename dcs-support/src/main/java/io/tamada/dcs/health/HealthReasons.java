@@ -1,6 +1,7 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.ClusterHealth.Reason;
+import io.tamada.dcs.upgrade.UpgradeRecord;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.model.AlarmCode;
@@ -132,7 +133,11 @@ public final class HealthReasons {
                     "the REST API is unreachable: " + report.problem(),
                     "check that its agent is up, and check restapi.connect_address");
         } else if (!HealthFacts.isRunning(report)) {
-            add(name, DOWN, "PostgreSQL is in state '" + report.state() + "'", why(name));
+            // The standby that an upgrade holds back is stopped on purpose.
+            if (facts.alarms(member).stream()
+                    .noneMatch(alarm -> alarm.is(UpgradeRecord.UNFINISHED))) {
+                add(name, DOWN, "PostgreSQL is in state '" + report.state() + "'", why(name));
+            }
         } else if (report.answer() instanceof Answered answer) {
             Objection obstacle = rules.first(name, answer, Set.of(Objection.Reason.OBSTACLE));
             if (obstacle != null) {

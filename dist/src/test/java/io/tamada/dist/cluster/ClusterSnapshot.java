@@ -79,7 +79,8 @@ final class ClusterSnapshot {
                     "lineage",
                     "lease_renewal",
                     "lease_ttl_ms",
-                    "waits_for_lease");
+                    "waits_for_lease",
+                    "upgrade");
 
     private ClusterSnapshot() {}
 

@@ -75,6 +75,7 @@ public final class Routes implements AutoCloseable {
         member(operator, program);
         Endpoint removal = new RemoveMemberEndpoint(node, store, operator, bytesMax)::post;
         change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
+        upgrade(new UpgradeEndpoint(program, bytesMax));
         peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
         otherMembers(node, operator, removal, program, bytesMax);
         read(
@@ -310,6 +311,27 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Has no effect. Accepted for Patroni compatibility.")
                         .answers(202, "Accepted."),
                 _ -> Response.text(202, "shutdown scheduled"));
+    }
+
+    private void upgrade(UpgradeEndpoint upgrade) {
+        read(
+                "/upgrade",
+                Operation.of("Returns what a major upgrade has left on this member.")
+                        .answers(
+                                200,
+                                "`way_back` says whether it can take over with the old version. `bin_dir` is present while its configuration names other programs than it uses.")
+                        .answers(501, "The member does not support major upgrades."),
+                new Turns(1, upgrade::get));
+        change(
+                "POST",
+                "/upgrade",
+                Operation.of(
+                                "Checks whether this member can be upgraded to another major version. Changes nothing.")
+                        .body("`bin_dir`, the directory of the new programs.")
+                        .answers(200, "The versions, the sizes and the `findings`.")
+                        .answers(400, "`bin_dir` is missing or is not an absolute path.")
+                        .answers(501, "The member does not support major upgrades."),
+                upgrade::post);
     }
 
     private static Operation reloadOperation() {

@@ -1,0 +1,318 @@
+package io.tamada.client.internal.upgrade;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.UpgradeOptions;
+import io.tamada.client.UpgradePlan;
+import io.tamada.client.UpgradeStatus;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.InvalidRequest;
+import io.tamada.client.internal.RestReply;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.upgrade.UpgradeCodec;
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.dcs.upgrade.UpgradeRecord.Phase;
+import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Starts, finishes and rolls back a major upgrade, each with one write to its record.
+public final class MajorUpgrade {
+
+    /// `pg_upgrade --check` visits every database.
+    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(30);
+
+    private static final int WRITES_MAX = 20;
+    private static final DateTimeFormatter ID =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final String REQUESTED = "an operator requested it";
+
+    private final ClusterAccess access;
+    private @Nullable UpgradePlanner planner;
+
+    public MajorUpgrade(ClusterAccess access) {
+        this.access = access;
+    }
+
+    /// Has every member check itself, one after the other, so that the load stays low.
+    public UpgradePlan check(UpgradeOptions options) {
+        GroupView group = access.dcs().read();
+        UpgradePlanner planning = new UpgradePlanner(group, options);
+        if (planning.checkCluster()) {
+            for (MemberStatus member : group.leaderFirst()) {
+                planning.answered(
+                        member.name(),
+                        member.software() == null
+                                ? null
+                                : access.api()
+                                        .call(
+                                                member,
+                                                "POST",
+                                                "upgrade",
+                                                Map.of("bin_dir", options.binDir()),
+                                                CHECK_TIMEOUT));
+            }
+            planning.assign();
+        }
+        planner = planning;
+        return planning.summary();
+    }
+
+    /// Hands the plan of the last [#check] to the agents, and waits for them.
+    public OperationResult start() {
+        UpgradePlanner checked = Objects.requireNonNull(planner);
+        if (!checked.summary().isPossible()) {
+            throw new InvalidRequest(
+                    checked.summary().verdicts().stream()
+                            .filter(Verdict::isProblem)
+                            .map(each -> each.about() + ": " + each.says())
+                            .collect(
+                                    Collectors.joining("; ", "The upgrade is not possible: ", "")));
+        }
+        GroupView now = access.dcs().read();
+        if (!checked.describes(now)) {
+            throw new InvalidRequest(
+                    "The cluster has changed since the check; run the command again");
+        }
+        UpgradeRecord record = UpgradeRecord.of(checked.plan(ID.format(access.time().wall())));
+        return switch (access.dcs()
+                .write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(now.view()))) {
+            case WriteResult.Applied _ ->
+                    new UpgradeWatch(access, record.plan().id())
+                            .await(Phase.UPGRADED, Phase.FINISHED);
+            case WriteResult.Refused(String reason) ->
+                    new OperationResult(
+                            Outcome.REFUSED,
+                            "The DCS refused the record of the upgrade: " + reason);
+            case WriteResult.Unknown(String problem) -> unknown(problem);
+        };
+    }
+
+    private static OperationResult unknown(String problem) {
+        return new OperationResult(
+                Outcome.UNKNOWN,
+                "The DCS did not respond (" + problem + "); see tamadactl upgrade --status");
+    }
+
+    /// Waits for an upgrade to these programs that an earlier command has started.
+    ///
+    /// @return empty if none is on its way
+    public Optional<OperationResult> rejoin(UpgradeOptions options) {
+        return Optional.ofNullable(UpgradeCodec.decode(access.dcs().read().view()))
+                .filter(record ->
+                        record.phase().compareTo(Phase.UPGRADED) <= 0
+                                && Path.of(record.plan().to().binDir())
+                                        .equals(Path.of(options.binDir()).normalize()))
+                .map(record ->
+                        new UpgradeWatch(access, record.plan().id())
+                                .await(Phase.UPGRADED, Phase.FINISHED));
+    }
+
+    /// Returns the current or last upgrade.
+    public Optional<UpgradeStatus> status() {
+        GroupView group = access.dcs().read();
+        return Optional.ofNullable(UpgradeCodec.decode(group.view()))
+                .map(record -> {
+                    Map<String, String> members = new TreeMap<>();
+                    record.plan()
+                            .roles()
+                            .forEach((name, role) -> {
+                                MemberStatus member = group.view().member(name);
+                                String now =
+                                        member == null
+                                                ? "absent"
+                                                : Objects.requireNonNullElse(
+                                                        member.progress(), group.state(member));
+                                members.put(
+                                        name.value(),
+                                        Stream.of(UpgradeWatch.reached(record, name), now)
+                                                .filter(text -> !text.isEmpty())
+                                                .collect(Collectors.joining("; ")));
+                            });
+                    return new UpgradeStatus(
+                            UpgradeStatus.Phase.valueOf(record.phase().name()),
+                            record.plan().from().version(),
+                            record.plan().to().version(),
+                            members,
+                            record.note());
+                });
+    }
+
+    /// Returns the member from which a rollback would restart, discarding the commits of the new
+    /// version; empty if it would discard nothing.
+    ///
+    /// @throws InvalidRequest if no rollback is possible
+    public Optional<String> checkRollback() {
+        GroupView group = access.dcs().read();
+        UpgradeRecord before = record(group);
+        UpgradeRecord next = rolledBack(group, before);
+        return next.isLossless() || next.equals(before)
+                ? Optional.empty()
+                : Optional.of(String.valueOf(next.successor()));
+    }
+
+    /// Returns to the old version.
+    ///
+    /// @param discardWrites whether commits of the new version may be discarded
+    public OperationResult rollBack(boolean discardWrites) {
+        return change(
+                Phase.ROLLED_BACK,
+                (group, record) -> {
+                    UpgradeRecord next = rolledBack(group, record);
+                    if (!discardWrites && !next.isLossless() && !next.equals(record)) {
+                        throw new InvalidRequest(
+                                "The new primary has started, so a rollback discards what has been written since");
+                    }
+                    return next;
+                });
+    }
+
+    private UpgradeRecord rolledBack(GroupView group, UpgradeRecord record) {
+        MemberName held = record.plan().held();
+        MemberName successor = record.successor();
+        if (record.phase() == Phase.FINISHED) {
+            throw new InvalidRequest("The upgrade is finished, so there is no way back");
+        }
+        if (record.phase().isTentative()) {
+            return record.abandoned(REQUESTED);
+        }
+        // The held standby can replace a leader that was lost during its own rollback.
+        if (record.phase() == Phase.ROLLED_BACK
+                || (successor != null
+                        && (successor.equals(held) || group.view().member(successor) != null))) {
+            return record;
+        }
+        if (held == null) {
+            throw new InvalidRequest(
+                    "No standby was held on the old version, so there is no way back; restore a backup");
+        }
+        MemberStatus member = group.view().member(held);
+        if (member == null || !Boolean.TRUE.equals(facts(access, member).get("way_back"))) {
+            throw new InvalidRequest(
+                    held
+                            + " cannot take over: its agent must respond, and it needs its old data and the programs of version "
+                            + record.plan().from().version());
+        }
+        return record.revertingTo(held, REQUESTED);
+    }
+
+    /// Returns the response to `GET /upgrade`; empty if there is none.
+    private static Map<String, @Nullable Object> facts(ClusterAccess access, MemberStatus member) {
+        try {
+            return access.api().get(member, "upgrade")
+                                    instanceof RestReply.Answered(int status, String body)
+                            && status == 200
+                    ? Json.parseObject(body)
+                    : Map.of();
+        } catch (JsonException e) {
+            return Map.of();
+        }
+    }
+
+    /// Gives up the way back.
+    public OperationResult finish() {
+        return change(Phase.FINISHED, MajorUpgrade::finished);
+    }
+
+    /// Throws [InvalidRequest] if the upgrade cannot be finished now.
+    public void checkFinish() {
+        GroupView group = access.dcs().read();
+        var _ = finished(group, record(group));
+    }
+
+    private static UpgradeRecord finished(GroupView group, UpgradeRecord record) {
+        MemberStatus leader = group.leader();
+        if (!record.phase().isUpgraded()) {
+            throw new InvalidRequest("The cluster does not run the new version; see --status");
+        }
+        if (leader == null || !leader.isRunning() || !leader.isPrimary()) {
+            throw new InvalidRequest(
+                    "The way back is kept while the new version has no running primary");
+        }
+        if (group.settings().paused()) {
+            throw new InvalidRequest(
+                    "The cluster is paused, so the held standby would not start; run tamadactl resume");
+        }
+        return record.in(Phase.FINISHED);
+    }
+
+    private static UpgradeRecord record(GroupView group) {
+        UpgradeRecord record = UpgradeCodec.decode(group.view());
+        if (record == null) {
+            throw new InvalidRequest("This cluster has no major upgrade");
+        }
+        return record;
+    }
+
+    /// The agents write the record too, so the change is decided anew after each conflict.
+    private OperationResult change(
+            Phase wanted, BiFunction<GroupView, UpgradeRecord, UpgradeRecord> change) {
+        for (int i = 0; i < WRITES_MAX; i++) {
+            GroupView group = access.dcs().read();
+            UpgradeRecord before = record(group);
+            UpgradeRecord next = change.apply(group, before);
+            WriteResult result =
+                    next.equals(before)
+                            ? null
+                            : access.dcs()
+                                    .write(
+                                            UpgradeCodec.encode(next),
+                                            UpgradeCodec.unchanged(group.view()));
+            if (result instanceof WriteResult.Unknown(String problem)) {
+                return unknown(problem);
+            }
+            if (!(result instanceof WriteResult.Refused)) {
+                return new UpgradeWatch(access, next.plan().id()).await(wanted);
+            }
+        }
+        return new OperationResult(
+                Outcome.REFUSED, "The DCS keeps refusing the record of the upgrade");
+    }
+
+    /// Returns what an upgrade has left for the operator to do, for `doctor`.
+    public static List<Verdict> verdicts(ClusterAccess access, GroupView group) {
+        UpgradeRecord record = UpgradeCodec.decode(group.view());
+        List<Verdict> found = new ArrayList<>();
+        if (record == null) {
+            return found;
+        }
+        if (!record.phase().isFinal()) {
+            return List.of(
+                    Verdict.warning(
+                            "cluster",
+                            "the upgrade to version "
+                                    + record.plan().to().version()
+                                    + " has not ended",
+                            "see tamadactl upgrade --status, and use --finish or --rollback"));
+        }
+        for (MemberStatus member : group.members()) {
+            if (facts(access, member).get("bin_dir") instanceof String binDir) {
+                found.add(
+                        Verdict.warning(
+                                member.name().value(),
+                                "since a major upgrade it uses other programs than its configuration names",
+                                "set postgresql.bin_dir to " + binDir + ", and reload"));
+            }
+        }
+        return found;
+    }
+}

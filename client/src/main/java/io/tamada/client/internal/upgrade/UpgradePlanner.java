@@ -1,0 +1,312 @@
+package io.tamada.client.internal.upgrade;
+
+import io.tamada.client.UpgradeOptions;
+import io.tamada.client.UpgradePlan;
+import io.tamada.client.Verdict;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.RestReply;
+import io.tamada.client.internal.Sizes;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.upgrade.MemberCheck;
+import io.tamada.dcs.upgrade.UpgradeCodec;
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
+import io.tamada.dcs.upgrade.UpgradeRecord.Role;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SlotNames;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Combines what the members have found into a plan. Has no side effects.
+final class UpgradePlanner {
+
+    private static final String CLUSTER = "cluster";
+    private static final String MANUALLY = "use the manual procedure";
+    private static final long WAL_RETENTION_MIN = 1L << 30;
+
+    /// Clients wait while the held standby replays this much.
+    private static final long LAG_MAX = 64L << 20;
+
+    private final GroupView group;
+    private final UpgradeOptions options;
+    private final List<Verdict> verdicts = new ArrayList<>();
+    private final Map<MemberName, MemberCheck> checks = new TreeMap<>();
+    private final Map<MemberName, Role> roles = new TreeMap<>();
+
+    UpgradePlanner(GroupView group, UpgradeOptions options) {
+        this.group = group;
+        this.options = options;
+    }
+
+    private void problem(Object about, String says, String advice) {
+        verdicts.add(Verdict.problem(about.toString(), says, advice));
+    }
+
+    private void warning(Object about, String says, String advice) {
+        verdicts.add(Verdict.warning(about.toString(), says, advice));
+    }
+
+    /// Checks what the DCS shows.
+    ///
+    /// @return whether it makes sense to ask the members
+    boolean checkCluster() {
+        ClusterView view = group.view();
+        UpgradeRecord earlier = UpgradeCodec.decode(view);
+        MemberStatus leader = group.leader();
+        if (group.group() != null) {
+            problem(CLUSTER, "a Citus cluster cannot be upgraded with this command", MANUALLY);
+        }
+        if (group.settings().isStandbyCluster()) {
+            problem(
+                    CLUSTER,
+                    "a standby cluster cannot be upgraded",
+                    "upgrade its source, and create it again");
+        } else if (earlier != null && !earlier.phase().isFinal()) {
+            problem(
+                    CLUSTER,
+                    "another upgrade has not ended",
+                    "see --status, and use --finish or --rollback");
+        } else if (leader == null || !leader.isRunning() || view.systemId() == null) {
+            problem(CLUSTER, "there is no running primary", "see tamadactl why");
+        }
+        if (!options.binDir().startsWith("/")) {
+            problem(
+                    CLUSTER,
+                    "'" + options.binDir() + "' is not an absolute path",
+                    "name the directory as it is on the members' hosts");
+        }
+        boolean askable = verdicts.isEmpty();
+        if (group.settings().paused()) {
+            problem(CLUSTER, "the cluster is paused", "run tamadactl resume");
+        }
+        if (view.failover() != null) {
+            problem(
+                    CLUSTER,
+                    "a switchover or failover is pending",
+                    "wait for it, or run tamadactl flush");
+        }
+        Set<String> absent = new TreeSet<>(view.status().retainSlots());
+        view.members().keySet().forEach(name -> absent.remove(SlotNames.of(name)));
+        absent.forEach(name ->
+                warning(
+                        name,
+                        "it is absent, and is cloned when it returns",
+                        "start it first to let it keep its table files"));
+        return askable;
+    }
+
+    /// Takes a member's response to `POST /upgrade`; null if it runs Patroni, which is not asked.
+    void answered(MemberName name, @Nullable RestReply reply) {
+        if (reply == null) {
+            problem(name, "it runs Patroni", "replace it with Tamada first, or " + MANUALLY);
+        } else if (reply.statusOrZero() == 404 || reply.statusOrZero() == 501) {
+            problem(name, "its agent does not support this command", "upgrade the agent first");
+        } else if (reply instanceof RestReply.Answered(int status, String body) && status == 200) {
+            try {
+                MemberCheck check = MemberCheck.parse(ConfigDocument.of(Json.parseObject(body)));
+                checks.put(name, check);
+                check.remarks()
+                        .forEach(each ->
+                                verdicts.add(
+                                        new Verdict(
+                                                each.blocks()
+                                                        ? Verdict.Level.PROBLEM
+                                                        : Verdict.Level.WARNING,
+                                                name.value(),
+                                                each.says(),
+                                                each.advice())));
+            } catch (IllegalArgumentException e) {
+                problem(
+                        name,
+                        "its response is not valid: " + e.getMessage(),
+                        "use the same release for the agents and this command");
+            }
+        } else {
+            problem(
+                    name,
+                    "it could not be checked: " + reply.details(),
+                    "repair the member, or stop it");
+        }
+    }
+
+    /// Decides how each member gets the new version.
+    void assign() {
+        MemberName leader = group.leaderName();
+        MemberCheck ofLeader = leader == null ? null : checks.get(leader);
+        if (leader == null || ofLeader == null) {
+            return;
+        }
+        List<MemberStatus> standbys =
+                group.members().stream()
+                        .filter(member ->
+                                checks.containsKey(member.name()) && !group.isLeader(member))
+                        .toList();
+        roles.put(leader, Role.LEADER);
+        for (MemberStatus standby : standbys) {
+            roles.put(standby.name(), whyClone(standby).isEmpty() ? Role.LINK : Role.CLONE);
+        }
+        if (options.wayBack()) {
+            hold(standbys);
+        } else {
+            warning(
+                    CLUSTER,
+                    "there is no way back once the new primary has started",
+                    "take a backup first");
+        }
+        standbys.forEach(standby -> checkStandby(standby, ofLeader));
+        if (group.settings().replication().isStrict()
+                && standbys.stream()
+                        .noneMatch(standby ->
+                                roles.get(standby.name()) == Role.LINK
+                                        && !standby.tags().noSync())) {
+            problem(
+                    CLUSTER,
+                    "in strict synchronous mode no commit would return, because no synchronous standby gets the new version at once",
+                    "add a standby, or use --no-hold");
+        } else if (!group.settings().replication().isSynchronous()
+                && group.settings()
+                                .document()
+                                .at("postgresql", "parameters", "synchronous_standby_names")
+                        instanceof String names
+                && !names.isBlank()) {
+            warning(
+                    CLUSTER,
+                    "commits wait until the standbys in synchronous_standby_names have the new version",
+                    "do not hold one of them");
+        }
+    }
+
+    private MemberCheck check(MemberStatus member) {
+        return Objects.requireNonNull(checks.get(member.name()));
+    }
+
+    private static boolean streams(MemberStatus standby) {
+        return "streaming".equals(standby.replicationState());
+    }
+
+    private String whyClone(MemberStatus standby) {
+        return streams(standby) ? check(standby).whyClone() : "it does not stream";
+    }
+
+    /// Prefers a standby that may lead, and that the upgraded cluster misses least.
+    private void hold(List<MemberStatus> standbys) {
+        String wanted = options.held();
+        MemberStatus held =
+                standbys.stream()
+                        .filter(standby ->
+                                streams(standby)
+                                        && !check(standby).delayed()
+                                        && (wanted == null
+                                                || standby.name().value().equals(wanted)))
+                        .min(
+                                Comparator.<MemberStatus, Boolean>comparing(
+                                                standby -> standby.tags().noFailover())
+                                        .thenComparing(standby -> !standby.tags().noSync())
+                                        .thenComparing(standby ->
+                                                group.view().sync().value().lists(standby.name()))
+                                        .thenComparing(
+                                                MemberStatus::name, Comparator.reverseOrder()))
+                        .orElse(null);
+        if (held == null) {
+            problem(
+                    CLUSTER,
+                    (wanted == null
+                                    ? "there is no standby that streams without delay"
+                                    : wanted + " is not a standby that streams without delay")
+                            + ", so there would be no way back",
+                    "hold another standby, or use --no-hold");
+            return;
+        }
+        roles.put(held.name(), Role.HOLD);
+        if (standbys.size() == 1) {
+            warning(
+                    CLUSTER,
+                    "the only standby is the way back, so there is no failover until --finish",
+                    "use --no-hold to have failover instead of the way back");
+        }
+    }
+
+    private void checkStandby(MemberStatus standby, MemberCheck ofLeader) {
+        MemberCheck check = check(standby);
+        Lsn replayed = standby.replayed();
+        if (check.to().version() != 0
+                && ofLeader.to().version() != 0
+                && check.to().version() != ofLeader.to().version()) {
+            problem(
+                    standby.name(),
+                    options.binDir()
+                            + " has version "
+                            + check.to().version()
+                            + " here, but "
+                            + ofLeader.to().version()
+                            + " on the leader",
+                    "install the same version on every host");
+        }
+        if (!whyClone(standby).isEmpty()) {
+            warning(standby.name(), "it will be cloned, because " + whyClone(standby), "");
+            if (check.freeBytes() < check.dataBytes()) {
+                problem(
+                        standby.name(),
+                        "a clone needs "
+                                + Sizes.text(check.dataBytes())
+                                + " beside the old data, but "
+                                + Sizes.text(check.freeBytes())
+                                + " are free",
+                        "free some space, or stop the member and empty it");
+            }
+        } else if (replayed != null && group.view().status().optime().minus(replayed) > LAG_MAX) {
+            warning(
+                    standby.name(),
+                    "it lags by "
+                            + Sizes.text(group.view().status().optime().minus(replayed))
+                            + ", which can lengthen the write gap",
+                    "wait until it has caught up");
+        }
+    }
+
+    UpgradePlan summary() {
+        MemberCheck ofLeader = group.leaderName() == null ? null : checks.get(group.leaderName());
+        Map<String, UpgradePlan.Method> methods = new TreeMap<>();
+        roles.forEach(
+                (name, role) -> methods.put(name.value(), UpgradePlan.Method.valueOf(role.name())));
+        return new UpgradePlan(
+                ofLeader == null ? 0 : ofLeader.from().version(),
+                ofLeader == null ? 0 : ofLeader.to().version(),
+                methods,
+                verdicts);
+    }
+
+    /// Returns the plan for the agents. The held standby gets as much WAL as a clone would copy,
+    /// but at most half of any member's free space.
+    Plan plan(String id) {
+        MemberCheck ofLeader =
+                Objects.requireNonNull(checks.get(Objects.requireNonNull(group.leaderName())));
+        long room =
+                checks.values().stream().mapToLong(MemberCheck::freeWalBytes).min().orElse(0) / 2;
+        return new Plan(
+                id,
+                ofLeader.from(),
+                ofLeader.to(),
+                Objects.requireNonNull(group.view().systemId()),
+                roles,
+                Math.min(room, Math.max(ofLeader.dataBytes(), WAL_RETENTION_MIN)));
+    }
+
+    /// Whether the cluster still has the members and the leader that were checked.
+    boolean describes(GroupView now) {
+        return Objects.equals(now.leaderName(), group.leaderName())
+                && now.view().members().keySet().equals(roles.keySet())
+                && Objects.equals(now.view().upgrade(), group.view().upgrade());
+    }
+}

@@ -1,0 +1,218 @@
+package io.tamada.client.internal.upgrade;
+
+import io.tamada.client.ClientException;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.internal.ClusterAccess;
+import io.tamada.dcs.upgrade.UpgradeCodec;
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.dcs.upgrade.UpgradeRecord.Phase;
+import io.tamada.dcs.upgrade.UpgradeRecord.Progress;
+import io.tamada.dcs.upgrade.UpgradeRecord.Role;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.time.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the progress of an upgrade until the agents have done their part. They go on without it.
+final class UpgradeWatch {
+
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration LONGEST = Duration.ofDays(1);
+
+    /// How long an unreachable DCS, a critical alarm or a cluster without members is tolerated.
+    private static final Duration TROUBLE_MAX = Duration.ofMinutes(1);
+
+    private final ClusterAccess access;
+    private final String id;
+    private final Map<String, String> shown = new HashMap<>();
+    private @Nullable Phase phase;
+    private @Nullable Deadline troubled;
+    private OperationResult result =
+            new OperationResult(
+                    Outcome.UNKNOWN,
+                    "The agents have not finished yet; see tamadactl upgrade --status");
+
+    UpgradeWatch(ClusterAccess access, String id) {
+        this.access = access;
+        this.id = id;
+    }
+
+    /// @param wanted the phases that are a success
+    OperationResult await(Phase... wanted) {
+        boolean _ =
+                access.await(
+                        "waiting for the agents (Ctrl-C does not cancel the operation)",
+                        LONGEST,
+                        POLL,
+                        () -> hasEnded(List.of(wanted)));
+        return result;
+    }
+
+    private boolean hasEnded(List<Phase> wanted) {
+        ClusterView view;
+        try {
+            view = access.dcs().read().view();
+        } catch (ClientException.Unavailable e) {
+            return givesUp(e.getMessage());
+        }
+        UpgradeRecord record = UpgradeCodec.decode(view);
+        if (record == null || !record.plan().id().equals(id)) {
+            result =
+                    new OperationResult(
+                            Outcome.UNKNOWN,
+                            "The record of the upgrade has been replaced or deleted");
+            return true;
+        }
+        show(record);
+        if (isSettled(record, view)) {
+            result =
+                    new OperationResult(
+                            wanted.contains(record.phase()) ? Outcome.DONE : Outcome.REFUSED,
+                            conclusion(record));
+            return true;
+        }
+        return givesUp(
+                view.members().isEmpty()
+                        ? "no agent is running"
+                        : view.members().values().stream()
+                                .flatMap(member ->
+                                        member.alarms().stream()
+                                                .filter(alarm ->
+                                                        alarm.severity() == Alarm.Severity.CRITICAL)
+                                                .map(alarm ->
+                                                        member.name() + ": " + alarm.message()))
+                                .findFirst()
+                                .orElse(null));
+    }
+
+    private boolean givesUp(@Nullable String trouble) {
+        Deadline until =
+                trouble == null
+                        ? null
+                        : Objects.requireNonNullElse(
+                                troubled, Deadline.after(access.time(), TROUBLE_MAX));
+        troubled = until;
+        if (until == null || !until.hasPassed()) {
+            return false;
+        }
+        result =
+                new OperationResult(
+                        Outcome.UNKNOWN,
+                        "The agents do not get on ("
+                                + trouble
+                                + "). They continue by themselves; see tamadactl upgrade --status");
+        return true;
+    }
+
+    private void show(UpgradeRecord record) {
+        if (record.phase() != phase) {
+            phase = record.phase();
+            access.progress().step(title(record));
+        }
+        for (MemberName name : record.plan().roles().keySet()) {
+            String text = reached(record, name);
+            if (!text.isEmpty() && !text.equals(shown.put(name.value(), text))) {
+                access.progress().step(name + ": " + text);
+            }
+        }
+    }
+
+    static String title(UpgradeRecord record) {
+        int from = record.plan().from().version();
+        int to = record.plan().to().version();
+        return switch (record.phase()) {
+            case PREPARING ->
+                    "Creating a cluster of version " + to + " on " + record.plan().leader();
+            case STOPPING -> "Stopping the primary";
+            case CONVERTING -> "Running pg_upgrade";
+            case OPENING -> "Starting the new primary";
+            case UPGRADED -> "Version " + to + " accepts writes";
+            case FINISHED -> "Finishing the upgrade";
+            case REVERTING -> "Stopping version " + to;
+            case ROLLED_BACK -> "Returning to version " + from;
+        };
+    }
+
+    /// Describes what a member has reported; empty for nothing.
+    static String reached(UpgradeRecord record, MemberName name) {
+        return switch (record.progressOf(name)) {
+            case WAITING -> "";
+            case PARKED -> "stopped at the shutdown checkpoint";
+            case BEHIND -> "stopped before the shutdown checkpoint";
+            case LINKED -> "upgraded, with its own table files";
+            case CLONED -> "upgraded by a clone";
+            case STOPPED -> "stopped";
+            case DONE -> "done";
+        };
+    }
+
+    /// Whether a primary runs and every member that is present has done its part. A clone may go
+    /// on, except when the old data is to be deleted.
+    private static boolean isSettled(UpgradeRecord record, ClusterView view) {
+        MemberStatus leader = view.leaderMember();
+        if (leader == null || !leader.isRunning() || !leader.isPrimary()) {
+            return false;
+        }
+        return view.members().values().stream()
+                .filter(member -> record.plan().roles().containsKey(member.name()))
+                .allMatch(member -> {
+                    Progress progress = record.progressOf(member.name());
+                    return switch (record.phase()) {
+                        case UPGRADED ->
+                                record.analyzed()
+                                        && (record.plan().roleOf(member.name()) == Role.HOLD
+                                                || progress == Progress.CLONED
+                                                || (progress == Progress.LINKED
+                                                        && member.isRunning()));
+                        case FINISHED, ROLLED_BACK -> progress == Progress.DONE;
+                        case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING -> false;
+                    };
+                });
+    }
+
+    static String conclusion(UpgradeRecord record) {
+        UpgradeRecord.Plan plan = record.plan();
+        String note = record.note().isEmpty() ? "" : "\nAlso: " + record.note();
+        return switch (record.phase()) {
+            case UPGRADED ->
+                    "Upgraded to version "
+                            + plan.to().version()
+                            + ". Take a new backup now."
+                            + (plan.held() == null
+                                    ? "\nRun --finish to delete the old data."
+                                    : "\n"
+                                            + plan.held()
+                                            + " keeps version "
+                                            + plan.from().version()
+                                            + " until you run --finish or --rollback.")
+                            + note;
+            case FINISHED ->
+                    "The upgrade to version "
+                            + plan.to().version()
+                            + " is finished. Set postgresql.bin_dir to "
+                            + plan.to().binDir()
+                            + " on every member."
+                            + note;
+            case ROLLED_BACK ->
+                    "Rolled back to version "
+                            + plan.from().version()
+                            + ": "
+                            + record.note()
+                            + "\n"
+                            + (record.isLossless()
+                                    ? "The new version accepted no writes."
+                                    : "The upgraded data is kept in DATA_DIR.upgraded-"
+                                            + plan.id()
+                                            + ".");
+            case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING -> title(record);
+        };
+    }
+}

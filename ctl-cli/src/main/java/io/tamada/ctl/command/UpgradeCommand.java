@@ -1,0 +1,184 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.OperationResult;
+import io.tamada.client.Outcome;
+import io.tamada.client.UpgradeOptions;
+import io.tamada.client.UpgradePlan;
+import io.tamada.client.UpgradeStatus;
+import io.tamada.client.internal.upgrade.MajorUpgrade;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import io.tamada.ctl.output.VerdictText;
+import io.tamada.ctl.terminal.Colors;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "upgrade",
+        description = {
+            "Upgrades PostgreSQL to another major version, with a way back.",
+            "The agents carry it out, and go on if this command ends.",
+            "Exits with 0 on success, 1 if it is refused or rolled back, and 4 if the result is not known yet."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tamadactl upgrade batman --bin-dir /usr/lib/postgresql/18/bin --check",
+            "  tamadactl upgrade batman --bin-dir /usr/lib/postgresql/18/bin",
+            "  tamadactl upgrade batman --finish"
+        })
+final class UpgradeCommand extends CtlCommand {
+
+    @Parameters(
+            paramLabel = "CLUSTER",
+            arity = "0..1",
+            description = "Cluster name. Default: the configured scope.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--bin-dir",
+            paramLabel = "DIR",
+            description = "Directory of the new PostgreSQL programs on every host.")
+    private @Nullable String binDir;
+
+    @Option(names = "--check", description = "Only report every obstacle and the plan.")
+    private boolean check;
+
+    @Option(
+            names = "--hold",
+            paramLabel = "MEMBER",
+            description =
+                    "Standby that keeps the old version as the way back. Default: chosen for you.")
+    private @Nullable String held;
+
+    @Option(names = "--no-hold", description = "Upgrade all standbys at once, without a way back.")
+    private boolean noHold;
+
+    @Option(names = "--status", description = "Show the current or last upgrade.")
+    private boolean status;
+
+    @Option(names = "--rollback", description = "Return to the old version.")
+    private boolean rollback;
+
+    @Option(names = "--finish", description = "Upgrade the held standby and delete the old data.")
+    private boolean finish;
+
+    @Option(names = "--force", description = "Do not ask for confirmation.")
+    private boolean force;
+
+    UpgradeCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        if (Stream.of(binDir != null, status, rollback, finish).filter(given -> given).count()
+                != 1) {
+            throw new CtlError("Give exactly one of --bin-dir, --status, --rollback and --finish");
+        }
+        if (binDir == null && (check || noHold || held != null)) {
+            throw new CtlError("--check, --hold and --no-hold need --bin-dir");
+        }
+        if (noHold && held != null) {
+            throw new CtlError("--hold and --no-hold exclude each other");
+        }
+        MajorUpgrade upgrade = new MajorUpgrade(ctl.timedAccess(ctl.open(cluster, null)));
+        if (binDir != null) {
+            return upgrade(upgrade, new UpgradeOptions(binDir, !noHold, held));
+        }
+        if (status) {
+            console()
+                    .print(
+                            upgrade.status()
+                                    .map(UpgradeCommand::text)
+                                    .orElse("This cluster has had no major upgrade\n"));
+            return Outcome.DONE;
+        }
+        if (finish) {
+            upgrade.checkFinish();
+            confirm("Delete the data of the old version? There is no rollback afterwards.");
+            return report(upgrade.finish());
+        }
+        Optional<String> successor = upgrade.checkRollback();
+        successor.ifPresent(name -> {
+            console()
+                    .line(
+                            "A rollback DISCARDS everything written since the upgrade. "
+                                    + name
+                                    + " becomes the primary with the old data, and the other members are cloned from it. The upgraded data is kept beside each data directory.");
+            confirm("Roll back?");
+        });
+        return report(upgrade.rollBack(successor.isPresent()));
+    }
+
+    private Outcome upgrade(MajorUpgrade upgrade, UpgradeOptions options) {
+        Optional<OperationResult> begun = check ? Optional.empty() : upgrade.rejoin(options);
+        if (begun.isPresent()) {
+            return report(begun.get());
+        }
+        UpgradePlan plan = upgrade.check(options);
+        console().print(VerdictText.text(plan.verdicts(), Colors.of(ctl.host())));
+        if (!plan.isPossible()) {
+            return report(
+                    new OperationResult(
+                            Outcome.REFUSED, "The upgrade is not possible; nothing was changed"));
+        }
+        console()
+                .line(
+                        "Plan: upgrade from version "
+                                + plan.oldVersion()
+                                + " to "
+                                + plan.newVersion());
+        plan.members().forEach((name, method) -> console().line("  " + name + ": " + text(method)));
+        if (check) {
+            return Outcome.DONE;
+        }
+        confirm("Clients are not served while pg_upgrade runs. Upgrade now?");
+        return report(upgrade.start());
+    }
+
+    private void confirm(String question) {
+        if (!force && !ctl.dialogue().confirm(question)) {
+            throw new CtlError.Aborted();
+        }
+    }
+
+    private static String text(UpgradePlan.Method method) {
+        return switch (method) {
+            case LEADER -> "runs pg_upgrade --link and stays the leader";
+            case LINK -> "keeps its table files and copies the system catalogs";
+            case HOLD -> "stops and keeps the old version until --finish, as the way back";
+            case CLONE -> "is cloned";
+        };
+    }
+
+    private static String text(UpgradeStatus status) {
+        StringBuilder out =
+                new StringBuilder(
+                        "Upgrade from version %d to %d: %s\n"
+                                .formatted(
+                                        status.oldVersion(),
+                                        status.newVersion(),
+                                        status.phase()
+                                                .name()
+                                                .toLowerCase(Locale.ROOT)
+                                                .replace('_', ' ')));
+        status.members()
+                .forEach((name, state) ->
+                        out.append("  ").append(name).append(": ").append(state).append('\n'));
+        return status.note().isEmpty() ? out.toString() : out + "Note: " + status.note() + "\n";
+    }
+
+    @Override
+    protected int code(Outcome outcome) {
+        return switch (outcome) {
+            case DONE, ACCEPTED -> 0;
+            case REFUSED -> 1;
+            case UNKNOWN -> 4;
+        };
+    }
+}

@@ -1,0 +1,100 @@
+package io.tamada.dcs.upgrade;
+
+import io.tamada.ha.model.ConfigDocument;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// What a member has found out about an upgrade: the response to `POST /upgrade`.
+///
+/// @param from the current programs; version 0 if unknown
+/// @param to the new programs; version 0 if unknown
+/// @param whyClone why this standby cannot keep its table files; empty if it can
+/// @param delayed whether this standby replays WAL late on purpose
+/// @param dataBytes the size of all databases
+/// @param freeBytes the free space on the file system of the data directory
+/// @param freeWalBytes the free space on the file system of the WAL
+public record MemberCheck(
+        UpgradeRecord.Programs from,
+        UpgradeRecord.Programs to,
+        String whyClone,
+        boolean delayed,
+        long dataBytes,
+        long freeBytes,
+        long freeWalBytes,
+        List<Remark> remarks) {
+
+    /// One finding.
+    ///
+    /// @param blocks whether it prevents the upgrade
+    public record Remark(boolean blocks, String says, String advice) {}
+
+    public MemberCheck {
+        remarks = List.copyOf(remarks);
+    }
+
+    /// Returns the JSON form.
+    public Map<String, Object> document() {
+        return Map.of(
+                "old_version",
+                from.version(),
+                "old_bin_dir",
+                from.binDir(),
+                "new_version",
+                to.version(),
+                "new_bin_dir",
+                to.binDir(),
+                "why_clone",
+                whyClone,
+                "delayed",
+                delayed,
+                "data_bytes",
+                dataBytes,
+                "free_bytes",
+                freeBytes,
+                "free_wal_bytes",
+                freeWalBytes,
+                "findings",
+                remarks.stream()
+                        .map(each ->
+                                Map.of(
+                                        "blocks",
+                                        each.blocks(),
+                                        "says",
+                                        each.says(),
+                                        "advice",
+                                        each.advice()))
+                        .toList());
+    }
+
+    /// Reads the JSON form.
+    ///
+    /// @throws IllegalArgumentException if a number is missing or invalid
+    public static MemberCheck parse(ConfigDocument in) {
+        List<Remark> remarks = new ArrayList<>();
+        for (Object each : in.at("findings") instanceof List<?> list ? list : List.of()) {
+            if (each instanceof Map<?, ?> fields) {
+                remarks.add(
+                        new Remark(
+                                !Boolean.FALSE.equals(fields.get("blocks")),
+                                String.valueOf(fields.get("says")),
+                                String.valueOf(fields.get("advice"))));
+            }
+        }
+        return new MemberCheck(
+                new UpgradeRecord.Programs(
+                        (int) number(in, "old_version"), UpgradeCodec.text(in, "old_bin_dir")),
+                new UpgradeRecord.Programs(
+                        (int) number(in, "new_version"), UpgradeCodec.text(in, "new_bin_dir")),
+                UpgradeCodec.text(in, "why_clone"),
+                Boolean.TRUE.equals(in.at("delayed")),
+                number(in, "data_bytes"),
+                number(in, "free_bytes"),
+                number(in, "free_wal_bytes"),
+                remarks);
+    }
+
+    private static long number(ConfigDocument in, String name) {
+        return Long.parseLong(UpgradeCodec.text(in, name));
+    }
+}

@@ -1,0 +1,66 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.dcs.upgrade.UpgradeRecord.Programs;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers in `DATA_DIR.programs` which programs the data needs after an upgrade or a rollback,
+/// because the user's configuration still names the others.
+public final class ChosenPrograms {
+
+    private static final System.Logger LOG = System.getLogger(ChosenPrograms.class.getName());
+
+    private ChosenPrograms() {}
+
+    private static Path file(Volume data) {
+        return data.beside(".programs");
+    }
+
+    /// @param newest the version that the upgrade led to
+    static void write(Volume data, Programs programs, int newest) throws IOException {
+        boolean _ =
+                AtomicFile.write(
+                        file(data),
+                        programs.version() + " " + newest + " " + programs.binDir() + "\n",
+                        AtomicFile.OWNER_ONLY);
+    }
+
+    /// Returns the directory to use instead of the configured one; null if that one applies.
+    ///
+    /// @param configured `postgresql.bin_dir` of the local configuration; null if it is not set
+    public static @Nullable String instead(Path dataDirectory, @Nullable String configured) {
+        try {
+            Path file = file(Volume.at(dataDirectory));
+            if (!Files.exists(file)) {
+                return null;
+            }
+            String[] words = Files.readString(file).strip().split(" ", 3);
+            if (words.length < 3 || !Files.isExecutable(Path.of(words[2], "postgres"))) {
+                return null;
+            }
+            int version = Integer.parseInt(words[0]);
+            int given =
+                    configured == null || configured.isBlank()
+                            ? 0
+                            : new Installation(Path.of(configured)).version();
+            int ofData = Installation.major(new DataDirectory(dataDirectory).version());
+            // A still later version comes from a manual upgrade.
+            boolean applies = ofData == 0 ? given <= Integer.parseInt(words[1]) : ofData == version;
+            return applies && given != version ? words[2] : null;
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Ignoring the programs recorded for {0}: {1}",
+                    dataDirectory,
+                    e.toString());
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.pg.config.ConfigFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the empty cluster that `pg_upgrade` fills, with the properties of the running one.
+final class NewCluster {
+
+    /// `pg_upgrade` needs these, or records them in the control file, where standbys compare them
+    /// with their own.
+    private static final List<String> SHARED =
+            List.of(
+                    "max_connections",
+                    "max_locks_per_transaction",
+                    "max_prepared_transactions",
+                    "max_replication_slots",
+                    "max_wal_senders",
+                    "max_worker_processes",
+                    "shared_preload_libraries",
+                    "track_commit_timestamp",
+                    "wal_level",
+                    "wal_log_hints");
+
+    private NewCluster() {}
+
+    /// Runs `initdb` in the parent of the new directory.
+    ///
+    /// @param old a superuser's connection to the running server
+    /// @param wal null to keep the WAL inside the data directory
+    /// @return the role that owns the system catalogs
+    static String create(
+            Connection old,
+            UpgradeRecord.Programs programs,
+            Path data,
+            @Nullable Path wal,
+            boolean durable)
+            throws IOException, SQLException, InterruptedException {
+        String user = Queries.text(old, "SELECT rolname FROM pg_roles WHERE oid = 10");
+        String template = " FROM pg_database WHERE datname = 'template0'";
+        List<String> options =
+                new ArrayList<>(
+                        List.of(
+                                "--pgdata=" + data,
+                                "--username=" + user,
+                                "--auth=trust",
+                                "--locale=C",
+                                "--encoding="
+                                        + Queries.text(
+                                                old,
+                                                "SELECT pg_encoding_to_char(encoding)" + template),
+                                "--lc-collate=" + Queries.text(old, "SELECT datcollate" + template),
+                                "--lc-ctype=" + Queries.text(old, "SELECT datctype" + template),
+                                "--wal-segsize="
+                                        + Queries.text(
+                                                old,
+                                                "SELECT bytes_per_wal_segment / 1048576 FROM pg_control_init()")));
+        if (setting(old, "data_checksums").equals("on")) {
+            options.add("--data-checksums");
+        } else if (programs.version() >= 18) {
+            options.add("--no-data-checksums");
+        }
+        if (setting(old, "data_directory_mode").equals("0750")) {
+            options.add("--allow-group-access");
+        }
+        if (wal != null) {
+            options.add("--waldir=" + wal);
+        }
+        if (!durable) {
+            options.add("--no-sync");
+        }
+        Installation.run(
+                new Installation(Path.of(programs.binDir()))
+                        .command("initdb")
+                        .plus(options)
+                        .in(data.resolveSibling(".")));
+        StringBuilder lines = new StringBuilder();
+        for (String name : SHARED) {
+            lines.append(name)
+                    .append(" = ")
+                    .append(ConfigFiles.quoted(setting(old, name)))
+                    .append('\n');
+        }
+        Files.writeString(data.resolve("postgresql.conf"), lines, StandardOpenOption.APPEND);
+        return user;
+    }
+
+    static String setting(Connection connection, String name) throws SQLException {
+        return Queries.text(connection, "SELECT current_setting('" + name + "')");
+    }
+}

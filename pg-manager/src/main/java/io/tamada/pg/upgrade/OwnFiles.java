@@ -1,0 +1,56 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/// Carries over what `pg_upgrade` leaves behind: the configuration, certificates, logs and
+/// everything else that PostgreSQL does not own.
+final class OwnFiles {
+
+    /// What describes the old server or its history.
+    private static final Pattern OBSOLETE =
+            Pattern.compile(
+                    "postmaster\\.(pid|opts)|backup_(label|manifest).*|tablespace_map.*|(standby|recovery)\\.signal|recovery\\.(conf|done)|current_logfiles|postgresql\\.started\\.json|lost\\+found|tamada\\.(history|upgrade)|pg_upgrade_output\\.d|\\.s\\.PGSQL.*");
+
+    private OwnFiles() {}
+
+    /// Replaces the configuration files that `initdb` has written, whose rules trust everyone.
+    static void carry(Path old, Path next) throws IOException {
+        for (Path entry : DataDirectory.entries(next)) {
+            if (entry.toString().endsWith(".conf")) {
+                Files.delete(entry);
+            }
+        }
+        for (Path entry : DataDirectory.entries(old)) {
+            String name = entry.getFileName().toString();
+            if (!OBSOLETE.matcher(name).matches() && !Trees.exists(next.resolve(name))) {
+                share(entry, next.resolve(name));
+            }
+        }
+        AtomicFile.sync(next);
+    }
+
+    /// Hard links take no time, however large the logs are.
+    private static void share(Path from, Path to) throws IOException {
+        if (Trees.isDirectory(from)) {
+            Trees.create(to, from);
+            Trees.each(from, entry -> share(entry, to.resolve(entry.getFileName())));
+            AtomicFile.sync(to);
+        } else if (Files.isSymbolicLink(from)) {
+            Files.createSymbolicLink(to, Files.readSymbolicLink(from));
+        } else if (Files.isRegularFile(from)) {
+            try {
+                Files.createLink(to, from);
+            } catch (FileSystemException e) {
+                // The kernel refuses links to files of other users.
+                Files.copy(from, to);
+                AtomicFile.sync(to);
+            }
+        }
+    }
+}

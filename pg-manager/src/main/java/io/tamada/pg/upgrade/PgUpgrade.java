@@ -1,0 +1,169 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.pg.config.ConfigFiles;
+import io.tamada.pg.process.Command;
+import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.ToolLogin;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Runs `pg_upgrade --link`. Its servers listen only on a socket in a private directory.
+final class PgUpgrade {
+
+    private static final System.Logger LOG = System.getLogger(PgUpgrade.class.getName());
+    private static final int JOBS_MAX = 8;
+    private static final int LINES_MAX = 12;
+
+    private final PostgresInstance instance;
+    private final Path oldBinDir;
+    private final Installation programs;
+    private final Path next;
+    private final String user;
+
+    /// @param next the empty new cluster
+    /// @param user the role that owns the system catalogs
+    PgUpgrade(
+            PostgresInstance instance,
+            Path oldBinDir,
+            Installation programs,
+            Path next,
+            String user) {
+        this.instance = instance;
+        this.oldBinDir = oldBinDir;
+        this.programs = programs;
+        this.next = next;
+        this.user = user;
+    }
+
+    /// Checks the running server.
+    void check() throws IOException, InterruptedException {
+        ServerAddress address = instance.localAddress(true);
+        // The new server gets the next port, because both numbers must differ.
+        int port = address.firstPort();
+        try (ToolLogin login =
+                ToolLogin.to(
+                        instance,
+                        address,
+                        instance.settings.superuser,
+                        instance.settings.database)) {
+            run(
+                    command(
+                                    login.directory(),
+                                    "--check",
+                                    "--old-port=" + port,
+                                    "--new-port=" + (port % 65_535 + 1))
+                            .with(login.environment()));
+        }
+    }
+
+    /// Converts the stopped server. Nothing but its control file and its WAL changes.
+    void convert() throws IOException, InterruptedException {
+        // The options pass through a shell, so they name only files with plain names.
+        Path directory = Files.createTempDirectory("tamada-");
+        try {
+            Path hba = Files.writeString(directory.resolve("pg_hba.conf"), "local all all trust\n");
+            Path conf =
+                    Files.writeString(
+                            directory.resolve("postgresql.conf"),
+                            "include "
+                                    + ConfigFiles.quoted(instance.files.conf().toString())
+                                    + "\n");
+            run(
+                    command(
+                            directory,
+                            "--jobs="
+                                    + Math.min(
+                                            JOBS_MAX, Runtime.getRuntime().availableProcessors()),
+                            "--old-options=-c config_file="
+                                    + conf
+                                    + " -c hba_file="
+                                    + hba
+                                    + " -c max_logical_replication_workers=0"));
+        } finally {
+            Trees.delete(directory);
+        }
+    }
+
+    private Command command(Path sockets, String... more) {
+        return programs.command(
+                        "pg_upgrade",
+                        "--link",
+                        "--username=" + user,
+                        "--socketdir=" + sockets,
+                        "--old-bindir=" + oldBinDir,
+                        "--new-bindir=" + programs.binDir(),
+                        "--old-datadir=" + instance.data.root(),
+                        "--new-datadir=" + next)
+                .plus(List.of(more))
+                .in(next.resolveSibling("."));
+    }
+
+    private void run(Command command) throws IOException, InterruptedException {
+        CommandResult result = Installation.attempt(command);
+        if (!result.succeeded()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "pg_upgrade failed:\n{0}{1}",
+                    result.out(),
+                    result.err());
+            throw new IOException(
+                    "pg_upgrade failed: " + complaint(result.out() + result.err()) + details());
+        }
+    }
+
+    /// Drops the lines of the steps that succeeded, and those that name files which will be
+    /// deleted.
+    private String complaint(String output) {
+        return output.lines()
+                .map(String::strip)
+                .filter(line ->
+                        !line.isEmpty()
+                                && !line.endsWith(" ok")
+                                && !line.matches(
+                                        "Performing .*|-+|Failure, exiting|Consult the last.*|the probable cause.*")
+                                && !line.contains(next.toString()))
+                .limit(LINES_MAX)
+                .collect(Collectors.joining(" "))
+                .replaceAll("\\s+", " ");
+    }
+
+    /// Returns the lists of offending objects and the errors that `pg_upgrade` leaves in files.
+    private String details() throws IOException {
+        Path output = next.resolve("pg_upgrade_output.d");
+        Set<String> found = new LinkedHashSet<>();
+        if (Files.isDirectory(output)) {
+            try (Stream<Path> files = Files.walk(output)) {
+                List<Path> all = files.toList();
+                String kind =
+                        all.stream().anyMatch(file -> file.toString().endsWith(".txt"))
+                                ? ".txt"
+                                : ".log";
+                for (Path file :
+                        all.stream().filter(each -> each.toString().endsWith(kind)).toList()) {
+                    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+                        lines.filter(line ->
+                                        kind.equals(".txt")
+                                                || line.matches(
+                                                        ".*(ERROR|FATAL|error): (?!.*is starting up).*"))
+                                .limit(LINES_MAX)
+                                .map(String::strip)
+                                .forEach(found::add);
+                    }
+                }
+            }
+        }
+        return found.stream()
+                .limit(LINES_MAX)
+                .map(line -> " | " + line)
+                .collect(Collectors.joining());
+    }
+}

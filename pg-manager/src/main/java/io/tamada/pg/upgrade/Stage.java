@@ -1,0 +1,33 @@
+package io.tamada.pg.upgrade;
+
+/// How far the upgrade of the local data has come, in order.
+public enum Stage {
+    /// No upgrade is recorded.
+    NONE,
+    /// The leader has an empty new cluster beside its data.
+    PREPARED,
+    /// The old server has stopped, and its data is unchanged.
+    PARKED,
+    /// The new data is being written.
+    BUILDING,
+    /// The new data is complete, and changes places with the old data.
+    SWAPPING,
+    /// The new data is in place.
+    SWAPPED,
+    /// The member has joined the upgraded cluster. The old data is kept aside.
+    JOINED,
+    /// A rollback moves the new data out of the way.
+    LEAVING,
+    /// A rollback puts the old data back.
+    RESTORING;
+
+    /// Whether the data directory may be managed as usual.
+    public boolean isSettled() {
+        return this == NONE || this == PREPARED || this == JOINED;
+    }
+
+    /// Whether the data directory still is the old one, and no new table file exists.
+    public boolean isUnchanged() {
+        return this == NONE || this == PREPARED || this == PARKED;
+    }
+}

@@ -1,0 +1,207 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.pg.process.RuntimeFiles;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.Intent;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+
+/// Exchanges the old and the new data, and back. Every method completes what an interrupted call
+/// has begun.
+final class Swap {
+
+    private static final System.Logger LOG = System.getLogger(Swap.class.getName());
+
+    private final WorkFile work;
+    private final PostgresInstance instance;
+    private final Volume data;
+
+    Swap(WorkFile work, PostgresInstance instance) {
+        this.work = work;
+        this.instance = instance;
+        data = work.data();
+    }
+
+    /// Deletes an incomplete new version. Its tablespace directories exist only from
+    /// [Stage#BUILDING] on.
+    void discardNew() throws IOException {
+        for (Volume volume : work.volumes()) {
+            Trees.delete(volume.next());
+        }
+        if (!work.stage().isUnchanged()) {
+            for (Volume tablespace : work.tablespaces()) {
+                for (Path own : Trees.ofVersion(tablespace.path(), work.to().version())) {
+                    Trees.delete(own);
+                }
+            }
+        }
+    }
+
+    /// Puts the new data in place, and the old data aside.
+    void forward() throws IOException {
+        if (work.isLinked() && Trees.exists(data.next())) {
+            Trees.move(
+                    data.path().resolve(ControlBytes.FILE),
+                    data.path().resolve(ControlBytes.DISABLED));
+        }
+        for (Volume volume : work.volumes()) {
+            if (Trees.exists(volume.next())) {
+                Trees.move(volume.path(), volume.old());
+                Trees.move(volume.next(), volume.path());
+            }
+        }
+        Volume wal = work.wal();
+        if (wal != null) {
+            pointWal(data.old(), wal.old());
+            pointWal(data.path(), Objects.requireNonNull(work.links().get("pg_wal")));
+        }
+        for (Volume tablespace : work.tablespaces()) {
+            vacate(tablespace.path(), work.from().version(), tablespace.old());
+        }
+        use(work.to());
+        work.enter(Stage.SWAPPED);
+    }
+
+    private static void pointWal(Path dataDirectory, Path wal) throws IOException {
+        if (Files.isSymbolicLink(dataDirectory.resolve("pg_wal"))) {
+            Trees.link(dataDirectory.resolve("pg_wal"), wal);
+        }
+    }
+
+    /// Moves a version out of a tablespace location, which `pg_basebackup` needs empty. On a mount
+    /// point it stays.
+    ///
+    /// @return false if it stays
+    private static boolean vacate(Path location, int version, Path aside) throws IOException {
+        for (Path own : Trees.ofVersion(location, version)) {
+            try {
+                Trees.move(own, Trees.create(aside, location).resolve(own.getFileName()));
+            } catch (FileSystemException e) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} stays in place, where it prevents a clone: {1}",
+                        own,
+                        e.toString());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Makes the next server a new one to the agent and the lease guard.
+    private void use(UpgradeRecord.Programs programs) throws IOException {
+        ChosenPrograms.write(data, programs, work.to().version());
+        Files.deleteIfExists(RuntimeFiles.server(instance.data.root()));
+        instance.intents.delete();
+        if (instance.data.isEmpty() && !work.links().isEmpty()) {
+            // The clone keeps the WAL and the tablespaces where they were.
+            instance.intents.write(
+                    Intent.of(
+                            Intent.Kind.NONE, Integer.toString(programs.version()), work.links()));
+        }
+    }
+
+    /// Returns to the old version. Upgraded data on which a server has run is kept. If it shares
+    /// its table files with the old data, that is no longer valid, and the data directory is left
+    /// empty.
+    void back() throws IOException {
+        if (work.stage().isUnchanged()) {
+            work.remove();
+            return;
+        }
+        if (work.stage() == Stage.SWAPPING) {
+            forward();
+        }
+        if (work.stage() == Stage.SWAPPED || work.stage() == Stage.JOINED) {
+            work.keepsNew(work.isStarted() || !work.isLinked());
+            work.enter(Stage.LEAVING);
+        }
+        if (work.stage() == Stage.LEAVING) {
+            for (Volume volume : work.volumes()) {
+                Trees.create(volume.work(), volume.path());
+                if (!Trees.exists(volume.next())) {
+                    Trees.move(volume.path(), volume.next());
+                }
+            }
+        }
+        work.enter(Stage.RESTORING);
+        if (work.keepsNew()) {
+            keepNew();
+        } else {
+            discardNew();
+        }
+        if (work.keepsNew() && work.isLinked()) {
+            deleteOld();
+        } else {
+            restoreOld();
+        }
+        for (Volume volume : work.volumes()) {
+            Trees.create(volume.path(), volume.work());
+        }
+        use(work.from());
+        work.remove();
+    }
+
+    private void keepNew() throws IOException {
+        String id = work.id();
+        for (Map.Entry<String, Path> link : new DataDirectory(data.next()).links().entrySet()) {
+            Path location = link.getValue();
+            if (link.getKey().matches("pg_tblspc/\\d+") && !location.toString().endsWith(id)) {
+                Path aside = Volume.at(location).kept(id);
+                if (vacate(location, work.to().version(), aside)) {
+                    Trees.link(data.next().resolve(link.getKey()), aside);
+                }
+            }
+        }
+        Volume wal = work.wal();
+        if (wal != null) {
+            pointWal(data.next(), wal.kept(id));
+            Trees.move(wal.next(), wal.kept(id));
+        }
+        Trees.move(data.next(), data.kept(id));
+        LOG.log(System.Logger.Level.WARNING, "The upgraded data is kept in {0}", data.kept(id));
+    }
+
+    private void restoreOld() throws IOException {
+        for (Volume volume : work.volumes()) {
+            Trees.move(volume.old(), volume.path());
+        }
+        Path wal = work.links().get("pg_wal");
+        if (wal != null) {
+            pointWal(data.path(), wal);
+        }
+        for (Volume tablespace : work.tablespaces()) {
+            for (Path own : DataDirectory.entries(tablespace.old())) {
+                Trees.move(
+                        own,
+                        Trees.create(tablespace.path(), tablespace.old())
+                                .resolve(own.getFileName()));
+            }
+        }
+        Trees.move(
+                data.path().resolve(ControlBytes.DISABLED), data.path().resolve(ControlBytes.FILE));
+    }
+
+    /// Deletes the old version.
+    void deleteOld() throws IOException {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Deleting the data of version {0} in {1}",
+                work.from().version(),
+                data.old());
+        for (Volume tablespace : work.tablespaces()) {
+            for (Path own : Trees.ofVersion(tablespace.path(), work.from().version())) {
+                Trees.delete(own);
+            }
+        }
+        for (Volume volume : work.volumes()) {
+            Trees.delete(volume.old());
+        }
+    }
+}

@@ -1,0 +1,474 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.dcs.upgrade.MemberCheck;
+import io.tamada.dcs.upgrade.MemberCheck.Remark;
+import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.pg.Credentials;
+import io.tamada.pg.bootstrap.SourceCheck;
+import io.tamada.pg.process.DetachedLauncher;
+import io.tamada.pg.process.OsProcess;
+import io.tamada.pg.process.Signal;
+import io.tamada.pg.server.Binaries;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Finds everything on this member that would make an upgrade fail, or that it would not carry
+/// over. One obstacle does not hide the next.
+final class UpgradeCheck {
+
+    private static final int OLDEST_SOURCE = 13;
+
+    /// Earlier versions of `pg_upgrade` rename the table files.
+    private static final int OLDEST_TARGET = 15;
+
+    private static final int NEWEST_TARGET = 18;
+
+    private static final List<String> PROGRAMS =
+            List.of(
+                    "postgres",
+                    "initdb",
+                    "pg_ctl",
+                    "pg_upgrade",
+                    "pg_controldata",
+                    "pg_resetwal",
+                    "pg_dump",
+                    "pg_dumpall",
+                    "pg_restore",
+                    "psql",
+                    "vacuumdb",
+                    "pg_basebackup",
+                    "pg_rewind",
+                    "pg_waldump");
+    private static final String MANUALLY = "use the manual procedure";
+    private static final long MEGABYTE = 1 << 20;
+
+    private final PostgresInstance instance;
+    private final Installation old;
+    private final Installation programs;
+    private final Set<String> members;
+    private final boolean hasHook;
+    private final List<Remark> remarks = new ArrayList<>();
+    private int from;
+    private int to;
+    private long dataBytes;
+    private long freeBytes;
+    private long freeWalBytes;
+    private String whyClone = "";
+    private boolean delayed;
+
+    UpgradeCheck(
+            PostgresInstance instance,
+            Installation programs,
+            Set<String> members,
+            boolean hasHook) {
+        this.instance = instance;
+        this.old = LocalUpgrade.programs(instance);
+        this.programs = programs;
+        this.members = members;
+        this.hasHook = hasHook;
+    }
+
+    private interface Part {
+        void run() throws IOException, SQLException, InterruptedException;
+    }
+
+    /// @param leaderUrl null on the primary
+    MemberCheck run(@Nullable String leaderUrl) throws InterruptedException {
+        checkPrograms();
+        boolean runnable = remarks.isEmpty();
+        attempt("the directories cannot be checked", this::checkDirectories);
+        attempt(
+                "PostgreSQL cannot be queried",
+                () -> {
+                    try (Connection server = Sql.open(local())) {
+                        checkSpace(server);
+                        if (leaderUrl == null) {
+                            checkPrimary(server);
+                        } else {
+                            whyClone = whyClone(server, leaderUrl);
+                        }
+                        if (runnable) {
+                            attempt(
+                                    "a cluster of the new version cannot be created",
+                                    () -> rehearse(server));
+                        }
+                    }
+                });
+        return new MemberCheck(
+                new UpgradeRecord.Programs(from, old.binDir().toString()),
+                target(),
+                whyClone,
+                delayed,
+                dataBytes,
+                freeBytes,
+                freeWalBytes,
+                remarks);
+    }
+
+    private UpgradeRecord.Programs target() {
+        return new UpgradeRecord.Programs(to, programs.binDir().toString());
+    }
+
+    private Sql.Target local() {
+        return instance.local().withTimeout(Queries.TIMEOUT);
+    }
+
+    private void attempt(String failure, Part part) throws InterruptedException {
+        try {
+            part.run();
+        } catch (SQLException e) {
+            problem(failure + ": " + Sql.problem(e), "");
+        } catch (IOException e) {
+            problem(failure + ": " + (e instanceof FileSystemException ? e : e.getMessage()), "");
+        }
+    }
+
+    private void problem(String says, String advice) {
+        remarks.add(new Remark(true, says, advice));
+    }
+
+    private void warning(String says, String advice) {
+        remarks.add(new Remark(false, says, advice));
+    }
+
+    private void checkPrograms() throws InterruptedException {
+        from = Installation.major(instance.data.version());
+        to = programs.version();
+        List<String> missing =
+                PROGRAMS.stream()
+                        .filter(name -> !Files.isExecutable(programs.binDir().resolve(name)))
+                        .toList();
+        if (!missing.isEmpty()) {
+            problem(
+                    programs.binDir() + " lacks " + String.join(", ", missing),
+                    "install the server and client packages of the new version on every host");
+        } else if (to <= from) {
+            problem(
+                    to == 0
+                            ? programs.binDir().resolve("postgres") + " cannot be run"
+                            : "the data has version "
+                                    + from
+                                    + ", and "
+                                    + programs.binDir()
+                                    + " has version "
+                                    + to,
+                    "name the programs of a later major version");
+        } else if (from < OLDEST_SOURCE || to < OLDEST_TARGET || to > NEWEST_TARGET) {
+            problem(
+                    "upgrades are supported from version %d or later to versions %d to %d"
+                            .formatted(OLDEST_SOURCE, OLDEST_TARGET, NEWEST_TARGET),
+                    MANUALLY);
+        }
+        if (old.version() != from) {
+            problem(
+                    old.binDir() + " does not have the programs of version " + from,
+                    "keep the old version installed and in postgresql.bin_dir");
+        }
+        if (!instance.settings.binNames.isEmpty()) {
+            problem(
+                    "pg_upgrade needs the usual program names, but postgresql.bin_name is set",
+                    MANUALLY);
+        }
+    }
+
+    private void checkDirectories() throws IOException {
+        Volume data = Volume.at(instance.data.root());
+        requireReplaceable(data);
+        for (Map.Entry<String, Path> link : instance.data.links().entrySet()) {
+            Volume volume = Volume.at(link.getValue());
+            if (volume.path().toRealPath().startsWith(data.path().toRealPath())) {
+                problem(
+                        link.getKey() + " leads into the data directory",
+                        "move it elsewhere, or " + MANUALLY);
+            } else if (link.getKey().equals("pg_wal")) {
+                requireReplaceable(volume);
+            } else {
+                Trees.ofVersion(volume.path(), to == from ? 0 : to)
+                        .forEach(own -> problem(own + " already exists", "move it elsewhere"));
+                if (!canMoveOutOf(volume)) {
+                    warning(
+                            "tablespace "
+                                    + volume.path()
+                                    + " is a mount point, or its parent is not writable",
+                            "before this member can be cloned, as after a rollback, you must empty it");
+                }
+            }
+        }
+        for (Path entry : DataDirectory.entries(data.path().resolve("pg_tblspc"))) {
+            if (Trees.isDirectory(entry)) {
+                problem(entry + " is an in-place tablespace", MANUALLY);
+            }
+        }
+    }
+
+    private void requireReplaceable(Volume volume) throws IOException {
+        if (Trees.exists(volume.work())) {
+            problem(
+                    volume.work() + " is left from another upgrade",
+                    "finish that upgrade, or move the directory elsewhere");
+        } else if (!canMoveOutOf(volume)) {
+            problem(
+                    volume.path()
+                            + " cannot be renamed or hard-linked: it is a mount point, its parent is not writable, or the file system has no hard links",
+                    "use a subdirectory of a directory that the agent owns, or " + MANUALLY);
+        }
+    }
+
+    /// A hard link fails where a rename would, even across two mounts of one file system.
+    private static boolean canMoveOutOf(Volume volume) throws IOException {
+        Path inside = volume.path().resolve("pgsql_tmp.tamada");
+        Path beside = volume.beside(".upgrade-probe");
+        try {
+            Files.deleteIfExists(beside);
+            Files.createLink(beside, Files.writeString(inside, ""));
+            Files.delete(beside);
+            return true;
+        } catch (FileSystemException e) {
+            return false;
+        } finally {
+            Files.deleteIfExists(inside);
+        }
+    }
+
+    /// The new catalogs exist three times: as a dump, as files, and packed for the standbys.
+    private void checkSpace(Connection server) throws IOException, SQLException {
+        dataBytes =
+                Long.parseLong(
+                        Queries.text(server, "SELECT sum(pg_database_size(oid)) FROM pg_database"));
+        freeBytes = Files.getFileStore(instance.data.root()).getUsableSpace();
+        freeWalBytes = Files.getFileStore(instance.data.walDirectory()).getUsableSpace();
+        long catalogs =
+                Queries.inEachDatabase(
+                                local(),
+                                "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND relname <> 'pg_largeobject'")
+                        .entrySet()
+                        .stream()
+                        .mapToLong(each -> Long.parseLong(each.getKey()) * each.getValue().size())
+                        .sum();
+        long needed = 3 * catalogs + 100 * MEGABYTE;
+        if (Math.min(freeBytes, freeWalBytes) < needed) {
+            problem(
+                    "the upgrade needs %d MB, but only %d MB are free"
+                            .formatted(
+                                    needed / MEGABYTE,
+                                    Math.min(freeBytes, freeWalBytes) / MEGABYTE),
+                    "free some space");
+        }
+    }
+
+    private void checkPrimary(Connection server) throws SQLException {
+        String logical =
+                "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
+        if (from < 17) {
+            Queries.column(server, logical)
+                    .forEach(slot ->
+                            warning(
+                                    "logical slot "
+                                            + slot
+                                            + " is not carried over from a version before 17",
+                                    "let its consumer catch up first, and resynchronize it afterwards"));
+            Queries.column(server, "SELECT subname FROM pg_subscription")
+                    .forEach(name ->
+                            warning(
+                                    "subscription " + name + " loses its state and is disabled",
+                                    "recreate it afterwards"));
+        } else {
+            Queries.column(server, logical + " AND NOT active")
+                    .forEach(slot ->
+                            problem(
+                                    "logical slot "
+                                            + slot
+                                            + " has no consumer, and pg_upgrade needs it consumed to the end",
+                                    "start the consumer, or drop the slot"));
+        }
+        Queries.column(
+                        server,
+                        "SELECT application_name FROM pg_stat_replication r WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = r.pid AND slot_type = 'logical')")
+                .stream()
+                .filter(name -> !members.contains(name))
+                .forEach(name ->
+                        warning(
+                                "'"
+                                        + name
+                                        + "' streams from this cluster but is not a member, and will stop",
+                                "recreate standby clusters and WAL receivers afterwards"));
+        if (!hasHook && !NewCluster.setting(server, "archive_mode").equals("off")) {
+            problem(
+                    "the new version would archive its WAL into the archive of the old one",
+                    "set postgresql.post_upgrade to a command that prepares the archive, or to /bin/true if it needs none");
+        }
+    }
+
+    /// Returns the login with which a standby reads the primary's files.
+    static Sql.Target source(PostgresInstance instance, String url) throws IOException {
+        ServerAddress address = ServerAddress.ofUrl(url);
+        if (address == null) {
+            throw new IOException("the primary's address is invalid: " + url);
+        }
+        return SourceCheck.target(instance, address).withTimeout(Duration.ofSeconds(30));
+    }
+
+    private String whyClone(Connection server, String leaderUrl) throws IOException, SQLException {
+        delayed =
+                !NewCluster.setting(server, "recovery_min_apply_delay").equals("0")
+                        || "t".equals(Sql.one(server, "SELECT pg_is_wal_replay_paused()"));
+        if (delayed) {
+            return "its WAL replay is delayed or paused";
+        }
+        try (Connection primary = Sql.open(source(instance, leaderUrl))) {
+            Sql.execute(
+                    primary,
+                    "SELECT pg_read_binary_file('PG_VERSION', 0, 1, true), pg_ls_dir('pg_tblspc', false, false)");
+            return "";
+        } catch (SQLException e) {
+            return "postgresql.authentication.rewind cannot read the primary's files: "
+                    + Sql.problem(e);
+        }
+    }
+
+    // ---- with a temporary cluster
+
+    private static Path scratch(Volume data) {
+        return data.beside(".upgrade-check");
+    }
+
+    static void removeScratch(Volume data) throws IOException, InterruptedException {
+        if (Trees.exists(scratch(data))) {
+            Installation.kill(scratch(data), scratch(data).resolve("new"));
+            Trees.delete(scratch(data));
+        }
+    }
+
+    private void rehearse(Connection server)
+            throws IOException, SQLException, InterruptedException {
+        Volume data = Volume.at(instance.data.root());
+        removeScratch(data);
+        Path next = Trees.create(scratch(data), data.path()).resolve("new");
+        Path sockets = Files.createTempDirectory("tamada-");
+        try {
+            String user = NewCluster.create(server, target(), next, null, false);
+            attempt(
+                    "the extensions cannot be checked",
+                    () ->
+                            whileRunning(
+                                    next,
+                                    sockets,
+                                    List.of("--shared_preload_libraries="),
+                                    () -> checkExtensions(sockets, user)));
+            attempt(
+                    "the data is not compatible",
+                    new PgUpgrade(instance, old.binDir(), programs, next, user)::check);
+            attempt(
+                    "version " + to + " does not start with this member's configuration",
+                    () -> {
+                        OwnFiles.carry(data.path(), next);
+                        whileRunning(
+                                next,
+                                sockets,
+                                List.of("--config-file=" + instance.files.conf()),
+                                () -> {});
+                    });
+        } finally {
+            Trees.delete(sockets);
+            removeScratch(data);
+        }
+    }
+
+    private void checkExtensions(Path sockets, String user) throws SQLException {
+        try (Connection next =
+                Sql.open(
+                        instance.target(
+                                        new ServerAddress(sockets.toString(), "5432"),
+                                        new Credentials(user, null, null, Map.of()),
+                                        "postgres")
+                                .withTimeout(Queries.TIMEOUT))) {
+            List<String> available =
+                    Queries.column(next, "SELECT name FROM pg_available_extensions");
+            Queries.inEachDatabase(local(), "SELECT extname FROM pg_extension")
+                    .forEach((name, databases) -> {
+                        if (!available.contains(name)) {
+                            problem(
+                                    "extension " + name + " is not installed for version " + to,
+                                    "install it, or drop it in " + String.join(", ", databases));
+                        }
+                    });
+        }
+    }
+
+    /// Runs a server that shares nothing with the real one: no address, no archive and no log.
+    private void whileRunning(Path data, Path sockets, List<String> options, Part part)
+            throws IOException, SQLException, InterruptedException {
+        Path log = data.resolveSibling("server.log");
+        Files.deleteIfExists(log);
+        List<String> argv =
+                new ArrayList<>(
+                        programs.command(
+                                        "postgres",
+                                        "-D",
+                                        data.toString(),
+                                        "--data_directory=" + data,
+                                        "--listen_addresses=",
+                                        "--port=5432",
+                                        "--unix_socket_directories=" + sockets,
+                                        "--external_pid_file=" + sockets.resolve("pid"),
+                                        "--archive_mode=off",
+                                        "--autovacuum=off",
+                                        "--fsync=off",
+                                        "--shared_buffers=16MB",
+                                        "--huge_pages=off",
+                                        "--logging_collector=off",
+                                        "--log_destination=stderr",
+                                        "--log_line_prefix=")
+                                .argv());
+        argv.addAll(options);
+        OsProcess server = DetachedLauncher.launch(argv, data, log, Map.of());
+        try {
+            long end = System.nanoTime() + instance.settings.startTimeout.toNanos();
+            while (!isReady(data)) {
+                if (server == null
+                        || server.awaitExit(Duration.ofMillis(20))
+                        || System.nanoTime() - end > 0) {
+                    throw new IOException(
+                            Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
+                                    .filter(line ->
+                                            !line.matches(
+                                                    ".*(starting PostgreSQL|listening on|is shut down).*"))
+                                    .limit(20)
+                                    .collect(Collectors.joining(" | ")));
+                }
+            }
+            part.run();
+        } finally {
+            if (server != null && server.signal(Signal.INT)) {
+                boolean _ = server.awaitExit(Binaries.QUICK);
+            }
+        }
+    }
+
+    private static boolean isReady(Path data) throws IOException {
+        try {
+            return Files.readAllLines(data.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1)
+                    .stream()
+                    .anyMatch(line -> line.strip().equals("ready"));
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.tamada.pg.upgrade;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// A directory whose content an upgrade replaces, with the directories beside it that hold the
+/// other version. They are on the same file system, so each move is atomic.
+///
+/// @param path not a symbolic link
+record Volume(Path path) {
+
+    private static final int LINKS_MAX = 40;
+
+    /// Follows symbolic links, even to a directory that is missing in the middle of a swap.
+    static Volume at(Path given) throws IOException {
+        Path path = given.toAbsolutePath().normalize();
+        for (int i = 0; i < LINKS_MAX && Files.isSymbolicLink(path); i++) {
+            path =
+                    path.resolveSibling(".")
+                            .toRealPath()
+                            .resolve(Files.readSymbolicLink(path))
+                            .normalize();
+        }
+        return new Volume(path);
+    }
+
+    Path work() {
+        return beside(".upgrade");
+    }
+
+    Path next() {
+        return work().resolve("new");
+    }
+
+    Path old() {
+        return work().resolve("old");
+    }
+
+    /// Where a rollback keeps the upgraded data.
+    Path kept(String id) {
+        return beside(".upgraded-" + id);
+    }
+
+    Path beside(String suffix) {
+        return path.resolveSibling(path.getFileName() + suffix);
+    }
+}

@@ -1,0 +1,30 @@
+package io.tamada.rest.endpoint;
+
+import io.tamada.rest.HostProgram;
+import io.tamada.rest.http.Request;
+import io.tamada.rest.http.Response;
+import java.util.Map;
+
+/// `/upgrade`: what only this member's host can tell about a major upgrade.
+record UpgradeEndpoint(HostProgram program, int bytesMax) {
+
+    Response get(Request request) throws InterruptedException {
+        return answer(program.upgradeFacts());
+    }
+
+    Response post(Request request) throws InterruptedException {
+        return switch (Bodies.required(request, bytesMax)) {
+            case Bodies.Body.Bad(Response answer) -> answer;
+            case Bodies.Body.Given(var body) ->
+                    body.get("bin_dir") instanceof String binDir && binDir.matches("/\\P{Cntrl}*")
+                            ? answer(program.checkUpgrade(binDir))
+                            : Response.text(400, "bin_dir must be an absolute path");
+        };
+    }
+
+    private static Response answer(Map<String, Object> document) {
+        return document.isEmpty()
+                ? Response.text(501, "this member does not support major upgrades")
+                : Response.json(200, document);
+    }
+}
