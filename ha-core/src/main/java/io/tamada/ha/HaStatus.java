@@ -94,6 +94,70 @@ public record HaStatus(
         alarms = List.copyOf(alarms);
     }
 
+    /// Creates a snapshot whose alarms are known only as text.
+    public HaStatus(
+            String scope,
+            MemberSettings member,
+            Tags tags,
+            ClusterSettings settings,
+            @Nullable ClusterView view,
+            long viewAtNanos,
+            @Nullable Instant storeSeenAt,
+            boolean storeReachable,
+            LocalPostgres postgres,
+            PostgresState state,
+            MemberRole role,
+            @Nullable SystemId systemId,
+            PendingRestart pendingRestart,
+            @Nullable ScheduledRestart scheduledRestart,
+            @Nullable Long leaseEdgeNanos,
+            boolean failsafeActive,
+            boolean watchdogFailed,
+            @Nullable String alarm,
+            @Nullable String generation,
+            @Nullable String task,
+            @Nullable String taskDetail,
+            String rule,
+            String decision,
+            long turnAtNanos,
+            long nextTurnNanos,
+            Map<String, Long> decisionsByRule,
+            TurnTimes turnTimes,
+            Lineage lineage,
+            Set<PromotionObstacle> obstacles) {
+        this(
+                scope,
+                member,
+                tags,
+                settings,
+                view,
+                viewAtNanos,
+                storeSeenAt,
+                storeReachable,
+                postgres,
+                state,
+                role,
+                systemId,
+                pendingRestart,
+                scheduledRestart,
+                leaseEdgeNanos,
+                failsafeActive,
+                watchdogFailed,
+                alarm,
+                generation,
+                task,
+                taskDetail,
+                rule,
+                decision,
+                turnAtNanos,
+                nextTurnNanos,
+                decisionsByRule,
+                turnTimes,
+                lineage,
+                obstacles,
+                Alarm.parse(null, alarm));
+    }
+
     /// Creates a snapshot without a lineage and obstacles.
     public HaStatus(
             String scope,
@@ -152,8 +216,7 @@ public record HaStatus(
                 decisionsByRule,
                 turnTimes,
                 Lineage.UNKNOWN,
-                Set.of(),
-                Alarm.parse(null, alarm));
+                Set.of());
     }
 
     /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.
