@@ -60,7 +60,10 @@ final class Topology {
             scope = scope == null ? report.scope() : scope;
             if (!Objects.equals(scope, report.scope())) {
                 // Addresses are reused, for example those of pods.
-                String problem = "it belongs to cluster " + report.scope() + ", not to " + scope;
+                String problem =
+                        report.scope() == null
+                                ? "it names no cluster"
+                                : "it belongs to cluster " + report.scope() + ", not to " + scope;
                 answered(endpoint, new Failure(new IOException(problem)), now);
                 return;
             }
