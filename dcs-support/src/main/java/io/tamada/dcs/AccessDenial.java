@@ -14,6 +14,9 @@ public final class AccessDenial {
 
     private volatile @Nullable String error;
 
+    /// Starts without a denial.
+    public AccessDenial() {}
+
     /// @param denial the error with which the DCS rejected the read; null for any other outcome
     public void record(@Nullable String denial) {
         error = denial;

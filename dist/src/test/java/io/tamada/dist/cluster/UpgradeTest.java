@@ -44,7 +44,13 @@ class UpgradeTest {
             throws Exception {
         Path old = version == 15 ? Programs.postgres() : programs(version);
         return new UpgradeFixture(
-                clusters, folder, builder -> builder.postgres(old).parameters("password_encryption: scram-sha-256").dynamic(dynamic), layout);
+                clusters,
+                folder,
+                builder ->
+                        builder.postgres(old)
+                                .parameters("password_encryption: scram-sha-256")
+                                .dynamic(dynamic),
+                layout);
     }
 
     /// As on Debian, the configuration is outside the data directory. So is the WAL.

@@ -9,8 +9,8 @@ import static io.tamada.rest.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;

@@ -2,9 +2,7 @@ package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.recovery.StartState;
 import java.util.EnumSet;
 import java.util.Set;
 
