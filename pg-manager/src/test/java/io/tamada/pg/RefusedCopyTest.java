@@ -54,6 +54,8 @@ class RefusedCopyTest {
     }
 
     private void letNobodyReplicate() {
+        // The trial would keep these rules out.
+        source.section.put("trial_start", false);
         source.section.put("pg_hba", List.of("host all all 127.0.0.1/32 scram-sha-256"));
         source.manager.settings(source.settings());
         source.configure(Map.of());
