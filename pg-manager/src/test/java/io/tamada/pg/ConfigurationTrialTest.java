@@ -255,6 +255,33 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
+    void theAgentsSocketIsProtectedWhileTheServerIsStoppedToo() {
+        TestServer one = running(Map.of("use_unix_socket", true));
+        String replication = "host replication all 127.0.0.1/32 md5";
+        one.succeed(FAST);
+        one.section.put("pg_hba", List.of("host all all all md5", replication));
+        one.restartAgent();
+        one.succeed(START);
+
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains("lock out the agent (user super on the Unix-domain socket)");
+        assertThat(one.data().resolve("pg_hba.conf")).content().contains("local all all md5");
+
+        one.section.put("pg_hba", List.of("local all all md5", replication));
+        change(one, Map.of());
+        assertThat(one.manager.problems()).isEmpty();
+        change(one, Map.of("unix_socket_directories", ""));
+        assertThat(alarms(one, "configuration_rejected"))
+                .singleElement()
+                .asString()
+                .contains(
+                        "unix_socket_directories",
+                        "lock out the agent (user super from 127.0.0.1)");
+    }
+
+    @Test
     @Tag("full")
     void aRestartIsNoLongerPendingWhenTheChangeIsTakenBack() {
         TestServer one = running(Map.of());

@@ -2,7 +2,9 @@ package io.tamada.pg.config;
 
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.LocalAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// A change is rejected only if the last good configuration does not fail in the same way. So a
 /// trial that cannot work on this host rejects nothing.
 final class ConfigTrial {
+
+    private static final String SOCKETS = "unix_socket_directories";
+
+    /// The settings that decide who can connect.
+    private static final Set<String> ACCESS = Set.of(ServerConfig.HBA, "hba_file", "ssl", SOCKETS);
 
     private final PostgresInstance instance;
     private final @Nullable ServerConfig lastGood;
@@ -105,25 +112,30 @@ final class ConfigTrial {
     }
 
     private LockOuts lockOuts(ServerConfig config, ServerConfig good) throws InterruptedException {
-        if (config.changesFrom(good).stream()
-                .noneMatch(name -> name.equals(ServerConfig.HBA) || name.equals("ssl"))) {
+        if (Collections.disjoint(config.changesFrom(good), ACCESS)) {
             return LockOuts.NONE;
         }
         ServerSettings settings = instance.settings;
         List<String> hosts = new ArrayList<>(settings.connectAddress.hosts());
         hosts.addAll(members.get());
         return LockOuts.of(
-                rules(good),
-                rules(config),
-                settings,
-                instance.localAddress(settings.useUnixSocket).host(),
-                hosts.stream().distinct().toList());
+                rules(good), rules(config), settings, hosts.stream().distinct().toList());
     }
 
     private LockOuts.Rules rules(ServerConfig config) throws InterruptedException {
         return new LockOuts.Rules(
                 HbaRules.of(instance.files.effectiveHba(config)),
-                outcome(config) instanceof TrialOutcome.Passed passed && passed.tlsOff());
+                outcome(config) instanceof TrialOutcome.Passed passed && passed.tlsOff(),
+                agentHost(config));
+    }
+
+    /// Follows from the settings alone: the verdict must be the same whether the server runs or
+    /// not.
+    private String agentHost(ServerConfig config) {
+        String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
+        return instance.settings.useUnixSocket && sockets.startsWith("/")
+                ? sockets
+                : LocalAddress.reachable(instance.settings.listen.host());
     }
 
     private TrialOutcome outcome(ServerConfig config) throws InterruptedException {

@@ -17,25 +17,20 @@ record LockOuts(@Nullable String total, List<String> partial) {
     static final LockOuts NONE = new LockOuts(null, List.of());
 
     /// @param tlsOff whether the server has TLS disabled
-    record Rules(HbaRules entries, boolean tlsOff) {}
+    /// @param agentHost the host or socket directory by which the agent connects
+    record Rules(HbaRules entries, boolean tlsOff, String agentHost) {}
 
     /// @param host null for any host
     private record Login(
             String purpose, Credentials role, String database, @Nullable String host) {}
 
-    /// @param local the host or socket directory by which the agent connects
     /// @param members the hosts of the members, including this one
-    static LockOuts of(
-            Rules before,
-            Rules after,
-            ServerSettings settings,
-            String local,
-            List<String> members) {
+    static LockOuts of(Rules before, Rules after, ServerSettings settings, List<String> members) {
+
         String agent =
-                lost(
-                        before,
-                        after,
-                        new Login("the agent", settings.superuser, settings.database, local));
+                refusal(before, agent(settings, before)) == null
+                        ? refused(after, agent(settings, after))
+                        : null;
         String anywhere = lost(before, after, replication(settings, null));
         List<Login> standbys =
                 members.stream()
@@ -68,13 +63,21 @@ record LockOuts(@Nullable String total, List<String> partial) {
         return new LockOuts(null, lost);
     }
 
+    private static Login agent(ServerSettings settings, Rules rules) {
+        return new Login("the agent", settings.superuser, settings.database, rules.agentHost());
+    }
+
     private static Login replication(ServerSettings settings, @Nullable String host) {
         return new Login("replication", settings.replication, "replication", host);
     }
 
     private static @Nullable String lost(Rules before, Rules after, Login login) {
-        String refusal = refusal(after, login);
-        if (refusal == null || refusal(before, login) != null) {
+        return refusal(before, login) == null ? refused(after, login) : null;
+    }
+
+    private static @Nullable String refused(Rules rules, Login login) {
+        String refusal = refusal(rules, login);
+        if (refusal == null) {
             return null;
         }
         String host = login.host();
