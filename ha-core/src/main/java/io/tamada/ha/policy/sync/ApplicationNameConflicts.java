@@ -93,8 +93,8 @@ public final class ApplicationNameConflicts {
                 : AlarmCode.APPLICATION_NAME_IN_USE.problem(
                         "another client replicates under the application_name of "
                                 + names
-                                + ", which therefore cannot be a synchronous standby",
-                        "find the client in pg_stat_replication and rename it");
+                                + ", or that member does not report that it streams, so it cannot be a synchronous standby",
+                        "check that member's alarms; if it has none, find the client in pg_stat_replication and rename it");
     }
 
     private static Set<MemberName> names(ClusterView view) {
