@@ -9,7 +9,6 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
-import io.tamada.harness.Host;
 import io.tamada.harness.Member;
 import io.tamada.harness.PgBouncer;
 import io.tamada.harness.PooledClient;
@@ -20,9 +19,6 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
-import java.nio.file.attribute.UserPrincipalLookupService;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,12 +38,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients of a real PgBouncer beside each member, in the oldest supported version.
+/// Clients of a real PgBouncer beside each member, in the oldest supported version. It runs under
+/// its own account where the host has a [SecondAccount].
 @Tag("integration")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class PoolerTest {
-
-    private static final int NOBODY = 65534;
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
@@ -75,8 +69,23 @@ class PoolerTest {
 
     private void addPoolers(Cluster cluster, String options) throws IOException {
         for (Member member : cluster.members()) {
-            poolers.put(member, clusters.closing(new PgBouncer(program(), member, options)));
+            PgBouncer pooler = clusters.closing(new PgBouncer(member, options));
+            poolers.put(member, pooler);
+            if (SecondAccount.canRun(program())) {
+                for (Path file :
+                        List.of(pooler.configuration(), pooler.includeFile(), pooler.usersFile())) {
+                    SecondAccount.share(file, folder);
+                }
+            }
+            launch(pooler);
         }
+    }
+
+    private void launch(PgBouncer pooler) throws IOException {
+        pooler.start(
+                SecondAccount.canRun(program())
+                        ? SecondAccount.running(program())
+                        : new String[] {program().toString()});
     }
 
     private Cluster started(Cluster cluster) throws IOException {
@@ -214,7 +223,7 @@ class PoolerTest {
         awaitAlarms(member, "pooler_unreachable");
 
         Files.writeString(pooler.configuration(), valid.replace("admin_users", "stats_users"));
-        pooler.start(program().toString());
+        launch(pooler);
         Eventually.await(
                 "the cause is logged",
                 Cluster.TIMEOUT,
@@ -222,7 +231,7 @@ class PoolerTest {
 
         pooler.close();
         Files.writeString(pooler.configuration(), valid);
-        pooler.start(program().toString());
+        launch(pooler);
         awaitAlarms(member);
 
         admin(pooler, "PAUSE");
@@ -312,41 +321,18 @@ class PoolerTest {
         return member.rest().status("/standby-leader") == 200;
     }
 
-    /// The agents run as `daemon`, which is not in the group through which PgBouncer, as `nobody`,
-    /// reads the include file.
+    /// The agent is not in the group through which PgBouncer reads the include file.
     @Test
     @Tag("full")
-    void aPoolerUnderItsOwnAccountFollowsThePrimary() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "two accounts need root");
-        Host host =
-                Host.LOOPBACK.below(
-                        "setpriv", "--reuid=daemon", "--regid=daemon", "--clear-groups");
-        Cluster cluster = builder().hosts(List.of(host, host)).build();
-        UserPrincipalLookupService accounts =
-                folder.getFileSystem().getUserPrincipalLookupService();
-        UserPrincipal agent = accounts.lookupPrincipalByName("daemon");
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        for (Member member : cluster.members()) {
-            PgBouncer pooler = clusters.closing(new PgBouncer(member, "pause_timeout: 30"));
-            poolers.put(member, pooler);
-            try (Stream<Path> files = Files.walk(member.folder())) {
-                for (Path file : files.toList()) {
-                    Files.setOwner(file, agent);
-                }
-            }
-            for (Path shared : List.of(pooler.includeFile(), pooler.usersFile())) {
-                Files.setAttribute(shared, "unix:gid", NOBODY);
-                Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rw-r-----"));
-            }
-            pooler.start(
-                    "setpriv",
-                    "--reuid=" + NOBODY,
-                    "--regid=" + NOBODY,
-                    "--clear-groups",
-                    program().toString());
-        }
-        Member old = started(cluster).awaitPrimary();
+    void theIncludeFileKeepsTheGroupOfAPoolerUnderItsOwnAccount() throws Exception {
+        assumeTrue(
+                SecondAccount.canRun(program()),
+                "PgBouncer's own account needs subordinate IDs and newuidmap");
+        Cluster cluster = start("pause_timeout: 30");
+        Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
+        assertThat(Files.getOwner(Path.of("/proc/" + beside(old).process().pid())))
+                .isNotEqualTo(Files.getOwner(beside(old).includeFile()));
         try (Connection client = beside(old).connect()) {
             old.stop();
 
