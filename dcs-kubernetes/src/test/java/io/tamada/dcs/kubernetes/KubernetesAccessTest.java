@@ -173,6 +173,31 @@ class KubernetesAccessTest extends OnApiServer {
         assertThat(namespace.object("pods", "a")).doesNotContain("\"role\":\"primary\"");
     }
 
+    /// The API server refuses a loopback address in an Endpoints object.
+    @Test
+    void anAddressThatTheEndpointsRefuseIsReportedAndCostsNoLease() throws Exception {
+        TestNamespace namespace = namespace("a");
+        ManualTime time = new ManualTime();
+        DistributedConfigStore store =
+                closing(namespace.open("a", TTL, Map.of("pod_ip", "127.0.0.1"), time));
+        LeaseGrant held = granted(acquire(store));
+        publish(store, "a", MemberRole.PRIMARY);
+        assertThat(store.problems()).isEmpty();
+
+        time.advance(Duration.ofSeconds(15));
+        granted(store.renewLeader(new LeaseRenewal(held, TTL), soon()));
+
+        assertThat(store.problems())
+                .singleElement()
+                .asString()
+                .contains(
+                        "kubernetes_routing_differs",
+                        "does not have the address of this leader",
+                        "loopback");
+        assertThat(store.releaseLeader(held, soon()).isApplied()).isTrue();
+        assertThat(store.problems()).isEmpty();
+    }
+
     @Test
     void aRoleLabelThatIsRemovedComesBackOrIsReported() throws Exception {
         TestNamespace namespace = namespace("a", "b");

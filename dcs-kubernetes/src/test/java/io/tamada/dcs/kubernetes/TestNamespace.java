@@ -93,7 +93,12 @@ record TestNamespace(KubernetesServer server, String name, Mode mode, Path accou
 
     /// @param time by which it judges the leader
     DistributedConfigStore open(String member, Duration ttl, TimeSource time) {
-        return open(member, ttl, Map.of(), environment(), time);
+        return open(member, ttl, Map.of(), time);
+    }
+
+    DistributedConfigStore open(
+            String member, Duration ttl, Map<String, Object> more, TimeSource time) {
+        return open(member, ttl, more, environment(), time);
     }
 
     private DistributedConfigStore open(

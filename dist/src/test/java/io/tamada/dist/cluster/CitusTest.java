@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
@@ -174,14 +175,18 @@ class CitusTest {
         awaitTable(primary);
         sql("INSERT INTO pg_dist_placement VALUES (1, 1), (2, 1)");
         retire(true);
-        Eventually.await(
-                "the log names the shards",
-                PATIENCE,
-                () -> coordinators.awaitPrimary().log().contains("still has shards"));
+        assertThat(
+                        Verdicts.await(
+                                        coordinators.awaitPrimary(),
+                                        State.DEGRADED,
+                                        "citus_node_differs")
+                                .toString())
+                .contains("still has shards");
         assertThat(nodes()).hasSize(4);
 
         sql("SELECT citus_drain_node('127.0.0.1', " + primary.postgresPort() + ")");
         Eventually.await("the group is removed", PATIENCE, () -> nodes().size() == 2);
+        Verdicts.awaitRecovery(coordinators);
         workers.awaitSynchronousStandby();
         workers.switchOver(primary, other(workers, primary));
         Eventually.holdsFor("it stays removed", Duration.ofSeconds(5), () -> nodes().size() == 2);

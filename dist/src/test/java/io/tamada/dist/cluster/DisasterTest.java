@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
@@ -53,6 +54,8 @@ class DisasterTest {
                     member.configuration());
         }
 
+        Verdicts.await(left, State.UNAVAILABLE, "dcs_unreachable");
+
         Procedure way =
                 new Procedure("disaster-recovery.md", "The Raft majority is permanently lost");
         way.run("systemctl stop tamada", left);
@@ -73,7 +76,7 @@ class DisasterTest {
                     PATIENCE,
                     () -> cluster.storeServers() == 2 + lost.indexOf(member));
         }
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         assertThat(count(lost.getFirst())).isEqualTo("1");
     }
 
@@ -129,6 +132,7 @@ class DisasterTest {
     private void theStoreIsEmpty(Cluster cluster, EtcdServer store) throws Exception {
         store.kill();
         loseDataOfStore();
+        Verdicts.await(cluster.members().getFirst(), State.UNAVAILABLE, "dcs_unreachable");
         store.start().serving();
         isWholeAsBefore(cluster);
     }

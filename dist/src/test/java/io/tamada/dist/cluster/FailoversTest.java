@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,8 +62,15 @@ class FailoversTest {
                                         .value())
                         .isEqualTo(mode.equals("off"));
                 writes.awaitMore(1);
-                killAheadOfItsStandbys(primary, writes);
+                // The first one stays away, so that the verdict during the fault can be asserted.
+                boolean hostLost = failovers == 0;
+                killAheadOfItsStandbys(
+                        primary, writes, hostLost ? Member::killHost : Member::killPostmaster);
                 writes.awaitMore(6);
+                if (hostLost) {
+                    Verdicts.await(cluster.awaitPrimary(), State.DEGRADED, "member_missing");
+                    primary.start();
+                }
                 // Killing the source of a running rewind would force a new base backup, which
                 // lacks the WAL that another member may still need.
                 cluster.awaitHealthy();
@@ -74,7 +83,8 @@ class FailoversTest {
     }
 
     /// Kills the server when it has commits that no standby has received.
-    private static void killAheadOfItsStandbys(Member primary, AcknowledgedWrites writes) {
+    private static void killAheadOfItsStandbys(
+            Member primary, AcknowledgedWrites writes, Consumer<Member> kill) {
         List<ProcessHandle> senders = walSenders(primary);
         senders.forEach(Freezer::freeze);
         // The first of them may have been sent before the freeze.
@@ -83,7 +93,7 @@ class FailoversTest {
         Eventually.await(
                 "a commit waits for a standby, or is acknowledged without one",
                 () -> writes.count() >= unsent || !primary.query(waiting).equals("0"));
-        primary.killPostmaster();
+        kill.accept(primary);
         senders.forEach(ProcessHandle::destroyForcibly);
     }
 

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
@@ -183,6 +184,7 @@ class MistakesTest {
                             return words.stream().allMatch(alarm::contains)
                                     && words.stream().anyMatch(log::contains);
                         }));
+        Verdicts.await(primary, State.DEGRADED);
         Eventually.await(
                 "all is listed",
                 PATIENCE,
@@ -210,7 +212,7 @@ class MistakesTest {
     }
 
     private void allIsWell() {
-        cluster.awaitHealthy();
+        Verdicts.awaitRecovery(cluster);
         Eventually.await(
                 "nobody complains any more",
                 PATIENCE,
