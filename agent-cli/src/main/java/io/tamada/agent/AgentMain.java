@@ -7,6 +7,7 @@ import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.DoctorReport;
 import io.tamada.node.NodeChecks;
 import io.tamada.node.NodeException;
@@ -67,7 +68,7 @@ public final class AgentMain {
         try {
             options = Options.parse(arguments);
         } catch (Options.UsageException e) {
-            err.println("tamada: " + e.getMessage() + "; see tamada --help");
+            err.println("tamada: " + Errors.text(e) + "; see tamada --help");
             return USAGE;
         }
         return switch (options.task()) {
@@ -159,7 +160,7 @@ public final class AgentMain {
             int code = node.awaitTermination();
             return !host.finishLog() && code == OK ? LOG_INCOMPLETE : code;
         } catch (NodeException e) {
-            return refused(String.valueOf(e.getMessage()));
+            return refused(Errors.text(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return REFUSED;

@@ -3,6 +3,7 @@ package io.tamada.citus;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
@@ -177,7 +178,7 @@ public final class Citus implements AutoCloseable {
                         "could not set up Citus in database "
                                 + settings.database()
                                 + ": "
-                                + e.getMessage(),
+                                + Errors.text(e),
                         true);
             }
         }

@@ -3,6 +3,7 @@ package io.tamada.citus;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
@@ -85,7 +86,7 @@ final class CoordinatorNotifier implements AutoCloseable {
         } catch (InterruptedException e) {
             problem = "timed out";
         } catch (IllegalArgumentException e) {
-            problem = e.getMessage();
+            problem = Errors.text(e);
         }
         if (problem != null) {
             LOG.log(

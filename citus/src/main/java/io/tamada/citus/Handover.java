@@ -1,5 +1,6 @@
 package io.tamada.citus;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.sql.SQLException;
@@ -110,7 +111,7 @@ final class Handover implements AutoCloseable {
             }
             nodes.commit();
         } catch (SQLException e) {
-            differences.failed(group, e.getMessage());
+            differences.failed(group, Errors.text(e));
         } finally {
             step.done().countDown();
         }

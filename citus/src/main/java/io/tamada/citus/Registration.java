@@ -1,5 +1,6 @@
 package io.tamada.citus;
 
+import io.tamada.ha.model.Errors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ record Registration(NodeMetadata.Source metadata, Differences differences, List<
             try (NodeMetadata nodes = metadata.open()) {
                 register(nodes, group);
             } catch (SQLException e) {
-                differences.failed(group.number(), e.getMessage());
+                differences.failed(group.number(), Errors.text(e));
             }
         }
     }

@@ -20,6 +20,7 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Versioned;
@@ -116,9 +117,7 @@ public final class ClusterClient implements AutoCloseable {
             return leaderChange().check(request);
         } catch (InvalidRequest e) {
             return new SwitchoverCheck(
-                    List.of(Verdict.problem("cluster", String.valueOf(e.getMessage()), "")),
-                    null,
-                    Duration.ZERO);
+                    List.of(Verdict.problem("cluster", Errors.text(e), "")), null, Duration.ZERO);
         }
     }
 
@@ -309,7 +308,7 @@ public final class ClusterClient implements AutoCloseable {
         try {
             return operation.get();
         } catch (InvalidRequest e) {
-            return new OperationResult(Outcome.REFUSED, String.valueOf(e.getMessage()));
+            return new OperationResult(Outcome.REFUSED, Errors.text(e));
         }
     }
 

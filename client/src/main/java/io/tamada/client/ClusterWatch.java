@@ -3,6 +3,7 @@ package io.tamada.client;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.Pauses;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.Errors;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,7 @@ final class ClusterWatch implements Subscription {
                 LOG.log(
                         failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "Could not read the DCS; retrying: {0}",
-                        e.getMessage());
+                        Errors.text(e));
                 failing = true;
             } catch (RuntimeException e) {
                 LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);

@@ -6,6 +6,7 @@ import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
 import io.tamada.ctl.terminal.TerminalConsole;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -122,7 +123,7 @@ public final class CtlMain implements Runnable {
         console.printError("Usage: " + usage);
         console.printError("Try '" + path + " --help' for help.");
         console.printError("");
-        console.printError("Error: " + e.getMessage());
+        console.printError("Error: " + Errors.text(e));
         return CommandLine.ExitCode.USAGE;
     }
 
@@ -131,7 +132,7 @@ public final class CtlMain implements Runnable {
         switch (e) {
             case CtlError.Aborted _, ClientException.Interrupted _ ->
                     console.printError("Aborted!");
-            case ClientException error -> console.printError("Error: " + error.getMessage());
+            case ClientException error -> console.printError("Error: " + Errors.text(error));
             case CtlError.OutputClosed _ -> {}
             default -> {
                 ToolLog.unexpected(e);

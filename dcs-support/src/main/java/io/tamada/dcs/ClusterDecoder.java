@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Initialization;
@@ -146,7 +147,7 @@ public final class ClusterDecoder {
         try {
             return ConfigDocument.of(Json.parseObject(entry.value()));
         } catch (JsonException e) {
-            problems.add(entry.key() + ": " + e.getMessage());
+            problems.add(entry.key() + ": " + Errors.text(e));
             return null;
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailoverRequest.Failover;
 import io.tamada.ha.model.FailoverRequest.Schedule;
@@ -57,7 +58,7 @@ final class FailoverCodec {
                         names.length > 1 ? ClusterCodec.name(names[1]) : null,
                         null);
             }
-            problems.add("failover: " + e.getMessage());
+            problems.add("failover: " + Errors.text(e));
             return null;
         }
         if (!(tree instanceof Map<?, ?> map)) {

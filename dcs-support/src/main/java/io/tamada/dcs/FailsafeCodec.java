@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class FailsafeCodec {
                 }
             }
         } catch (JsonException e) {
-            problems.add("failsafe: " + e.getMessage());
+            problems.add("failsafe: " + Errors.text(e));
         }
         return new FailsafeList(members, promise);
     }

@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -44,7 +45,7 @@ final class HistoryCodec {
             }
             return new TimelineHistory(switches);
         } catch (JsonException e) {
-            problems.add("history: " + e.getMessage());
+            problems.add("history: " + Errors.text(e));
             return null;
         }
     }

@@ -1,6 +1,7 @@
 package io.tamada.dcs;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -114,7 +115,7 @@ final class MemberCodec {
         try {
             return decode(name, new Fields(key, Json.parseObject(text), problems));
         } catch (JsonException e) {
-            problems.add(key + ": " + e.getMessage());
+            problems.add(key + ": " + Errors.text(e));
             return MemberStatus.builder(name).state(UNKNOWN_STATE).role(UNKNOWN_ROLE).build();
         }
     }

@@ -1,6 +1,7 @@
 package io.tamada.dcs;
 
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -25,7 +26,7 @@ final class StatusCodec {
         try {
             return decode(new Fields(key, Json.parseObject(text), problems));
         } catch (JsonException e) {
-            problems.add(key + ": " + e.getMessage());
+            problems.add(key + ": " + Errors.text(e));
             return ClusterStatus.UNKNOWN;
         }
     }

@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
 import java.util.List;
@@ -19,7 +20,7 @@ final class SyncCodec {
         try {
             return decode(new Fields("sync", Json.parseObject(text), problems));
         } catch (JsonException e) {
-            problems.add("sync: " + e.getMessage());
+            problems.add("sync: " + Errors.text(e));
             return SyncState.EMPTY;
         }
     }

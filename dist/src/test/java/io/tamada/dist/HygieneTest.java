@@ -69,6 +69,10 @@ class HygieneTest {
                             + "|archive\\.ubuntu|apt\\.postgresql|repo\\.spring|plugins\\.gradle|proxy\\.golang"
                             + "|registry\\.npmjs|pypi)\\.(org|com|io)\\b");
 
+    private static final Pattern MESSAGE_IN_TEXT =
+            Pattern.compile(
+                    "(\\+\\s*|valueOf\\(|,\\s*)[\\w.()]+\\.getMessage\\(\\)|getMessage\\(\\)\\s*\\+");
+
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)(?:\\s+\"[^\"]*\")?\\)");
     private static final Pattern HEADING = Pattern.compile("^#+\\s+(.*)$", Pattern.MULTILINE);
     private static final Pattern CODE_BLOCK =
@@ -91,6 +95,22 @@ class HygieneTest {
                         "time comes from a TimeSource, waiting from testkit's Eventually; an"
                                 + " exception goes into CLOCK_OWNERS")
                 .isEmpty();
+    }
+
+    @Test
+    void noMissingExceptionMessageIsShownAsNull() {
+        List<String> found = new ArrayList<>();
+        for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".java"))) {
+            String name = SourceTree.name(file);
+            if (name.contains("/src/main/")
+                    && !name.matches("(jdbc|harness|simulator|testkit|examples)\\b.*")) {
+                String code = SourceTree.withoutComments(SourceTree.text(file));
+                if (!code.contains("getMessage() == null")) {
+                    found.addAll(matches(file, code, MESSAGE_IN_TEXT));
+                }
+            }
+        }
+        assertThat(found).as("quote an exception with Errors.text").isEmpty();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
@@ -53,7 +54,7 @@ record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, Dynami
             return server.manager().check(live.candidate(cluster), cluster);
         } catch (IllegalArgumentException e) {
             return new ConfigurationCheck(
-                    List.of(e.getMessage() + "; the whole postgresql section would be ignored"),
+                    List.of(Errors.text(e) + "; the whole postgresql section would be ignored"),
                     List.of(),
                     List.of(),
                     PendingRestart.NONE);

@@ -5,6 +5,7 @@ import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.PostgresControl;
@@ -139,7 +140,7 @@ final class LiveSettings {
             lastProblem = "";
             return settings;
         } catch (IllegalArgumentException e) {
-            String problem = String.valueOf(e.getMessage());
+            String problem = Errors.text(e);
             if (!problem.equals(lastProblem)) {
                 lastProblem = problem;
                 LOG.log(

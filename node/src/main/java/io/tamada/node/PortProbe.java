@@ -43,7 +43,7 @@ final class PortProbe {
     }
 
     private static String bindProblem(String host, int port, BindException e) {
-        String reason = String.valueOf(e.getMessage());
+        String reason = Errors.text(e);
         if (reason.contains("in use")) {
             return "port "
                     + port

@@ -4,6 +4,7 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
@@ -117,7 +118,7 @@ final class Preflight {
         try {
             made.run();
         } catch (IllegalArgumentException e) {
-            findings.add(configuration.objection(section, String.valueOf(e.getMessage())));
+            findings.add(configuration.objection(section, Errors.text(e)));
         }
     }
 

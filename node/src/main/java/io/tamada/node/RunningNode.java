@@ -4,6 +4,7 @@ import io.tamada.citus.Citus;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.Errors;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.upgrade.UpgradableAgent;
 import io.tamada.pg.PostgresSettings;
@@ -199,9 +200,9 @@ final class RunningNode implements HostProgram {
         } catch (IOException | RuntimeException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The configuration was not reloaded: " + e.getMessage(),
+                    "The configuration was not reloaded: " + Errors.text(e),
                     e);
-            throw new NodeException(String.valueOf(e.getMessage()), e);
+            throw new NodeException(Errors.text(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

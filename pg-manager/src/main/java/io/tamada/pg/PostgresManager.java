@@ -3,6 +3,7 @@ package io.tamada.pg;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
@@ -164,7 +165,7 @@ public final class PostgresManager implements PostgresControl {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "Cannot apply the dynamic configuration: {0}",
-                    e.getMessage());
+                    Errors.text(e));
             return null;
         }
     }
@@ -472,9 +473,7 @@ public final class PostgresManager implements PostgresControl {
             return new TaskResult.Cancelled();
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "Task failed: " + task.title(), e);
-            return new TaskResult.Failed(
-                    task.title() + " failed: " + Objects.requireNonNullElse(e.getMessage(), e),
-                    true);
+            return new TaskResult.Failed(task.title() + " failed: " + Errors.text(e), true);
         } finally {
             health.taskEnds();
         }

@@ -278,7 +278,7 @@ class ConfigurationTrialTest extends ServerFixture {
                 .asString()
                 .contains(
                         "unix_socket_directories",
-                        "lock out the agent (user super from 127.0.0.1)");
+                        "lock out the agent (user super from localhost)");
     }
 
     @Test

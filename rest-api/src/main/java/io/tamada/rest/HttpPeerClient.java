@@ -11,11 +11,14 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
+import io.tamada.simulator.baton.Reply;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -312,8 +315,18 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return failure.apply(
-                    cause.getClass().getSimpleName()
-                            + (cause.getMessage() == null ? "" : ": " + cause.getMessage()));
+                    switch (cause) {
+                        case ConnectException _
+                                when cause.getCause() instanceof UnresolvedAddressException ->
+                                "unknown host";
+                        case ConnectException _ when cause.getMessage() == null ->
+                                "connection refused";
+                        default ->
+                                cause.getClass().getSimpleName()
+                                        + (cause.getMessage() == null
+                                                ? ""
+                                                : ": " + cause.getMessage());
+                    });
         }
     }
 

@@ -12,6 +12,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -231,7 +232,7 @@ public final class ClusterDcs implements AutoCloseable {
                                     time));
         } catch (IllegalArgumentException e) {
             throw new ClientException.InvalidConfiguration(
-                    "Could not open the DCS: " + e.getMessage(), e);
+                    "Could not open the DCS: " + Errors.text(e), e);
         }
     }
 

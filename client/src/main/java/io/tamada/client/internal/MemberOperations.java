@@ -7,6 +7,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.Timestamps;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
@@ -228,7 +229,7 @@ public record MemberOperations(ClusterAccess access) {
                             ? " PostgreSQL " + MemberFacts.dotted(n.longValue())
                             : "");
         } catch (JsonException e) {
-            return "failed to get version: " + e.getMessage();
+            return "failed to get version: " + Errors.text(e);
         }
     }
 

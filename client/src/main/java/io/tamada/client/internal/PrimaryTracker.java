@@ -5,6 +5,7 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterMember;
 import io.tamada.client.ClusterState;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
@@ -42,7 +43,7 @@ public final class PrimaryTracker implements AutoCloseable {
             try {
                 return Tls.context(access);
             } catch (ClientException e) {
-                throw new IOException(e.getMessage(), e);
+                throw new IOException(Errors.text(e), e);
             }
         }
     }

@@ -38,7 +38,8 @@ public record Reinitialization(ClusterAccess access) {
                 : MemberOperations.failed("reinitialize", member, reply);
     }
 
-    /// Whether the request was refused because another task is running.
+    /// Whether the request was refused because another task is running. Patroni's API has only this
+    /// text for it.
     public static boolean isBusy(OperationResult result) {
         return result.message().endsWith(" already in progress)");
     }

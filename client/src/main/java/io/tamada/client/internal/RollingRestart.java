@@ -8,6 +8,7 @@ import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.SwitchoverRequest;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -108,7 +109,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         try {
             new RollingPlan(access.dcs().read(), List.of(member)).requireReplacement(member);
         } catch (InvalidRequest e) {
-            return refused(String.valueOf(e.getMessage()));
+            return refused(Errors.text(e));
         }
         return restart(member);
     }

@@ -2,6 +2,7 @@ package io.tamada.client.jdbc;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.client.internal.PrimaryTracker;
+import io.tamada.ha.model.Errors;
 import io.tamada.jdbc.internal.ConnectionSettings;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -60,7 +61,7 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
                     .withLoginTimeout(seconds > 0 ? seconds : DEFAULT_TIMEOUT_SECONDS)
                     .connect(tracker.watcher());
         } catch (SQLTimeoutException e) {
-            throw new SQLTransientConnectionException(e.getMessage(), e.getSQLState(), e);
+            throw new SQLTransientConnectionException(Errors.text(e), e.getSQLState(), e);
         }
     }
 

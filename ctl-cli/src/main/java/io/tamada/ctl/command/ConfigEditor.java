@@ -38,7 +38,7 @@ record ConfigEditor(Ctl ctl) {
         } catch (ClientException e) {
             throw new CtlError(
                     "%s. Nothing was changed. Your edits were saved; correct them and apply them with --replace %s"
-                            .formatted(e.getMessage(), file));
+                            .formatted(Errors.text(e), file));
         }
         delete(file);
         return after;

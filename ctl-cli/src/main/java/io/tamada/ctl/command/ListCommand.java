@@ -7,6 +7,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
+import io.tamada.ha.model.Errors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -105,7 +106,7 @@ final class ListCommand extends CtlCommand {
         } catch (ClientException.InvalidConfiguration e) {
             ctl.console()
                     .printError(
-                            "Warning: cannot ask the members for their health: " + e.getMessage());
+                            "Warning: cannot ask the members for their health: " + Errors.text(e));
             return table.footer();
         }
     }

@@ -9,6 +9,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.Errors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -76,7 +77,7 @@ final class WatchCommand extends CtlCommand {
                             view,
                             MemberFacts.of(view.members(), ctl.api(), ctl.host().time()));
         } catch (ClientException e) {
-            news = screen.lost(ctl.host().time().wall(), String.valueOf(e.getMessage()));
+            news = screen.lost(ctl.host().time().wall(), Errors.text(e));
         }
         if (terminal) {
             String text =

@@ -3,6 +3,7 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClientException;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.ha.model.Errors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -37,7 +38,7 @@ final class WatchOptions {
             try {
                 round.run();
             } catch (ClientException e) {
-                ctl.console().printError("Error: " + e.getMessage());
+                ctl.console().printError("Error: " + Errors.text(e));
             }
         } while (ctl.host().pauses().pause(period));
     }

@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -138,7 +139,7 @@ final class Channels implements AutoCloseable {
                                 null,
                                 false);
             } catch (IllegalArgumentException e) {
-                throw new UncheckedIOException(e.getMessage(), new IOException(e));
+                throw new UncheckedIOException(Errors.text(e), new IOException(e));
             }
         }
         return context;

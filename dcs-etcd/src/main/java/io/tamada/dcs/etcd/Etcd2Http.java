@@ -6,6 +6,7 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
@@ -176,7 +177,7 @@ final class Etcd2Http implements AutoCloseable {
             Call call = new Call("GET", path, query, null);
             return reply(server, line.listen(request(server.dialed(by), call), by));
         } catch (UncheckedIOException e) {
-            return new Etcd2Reply.NoResponse(server + ": " + e.getMessage(), false);
+            return new Etcd2Reply.NoResponse(server + ": " + Errors.text(e), false);
         }
     }
 
@@ -184,7 +185,7 @@ final class Etcd2Http implements AutoCloseable {
         try {
             return reply(server, line.send(request(server.dialed(by), call), by));
         } catch (UncheckedIOException e) {
-            return new Etcd2Reply.NoResponse(server + ": " + e.getMessage(), false);
+            return new Etcd2Reply.NoResponse(server + ": " + Errors.text(e), false);
         }
     }
 

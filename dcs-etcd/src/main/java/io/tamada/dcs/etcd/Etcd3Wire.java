@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
@@ -141,7 +142,7 @@ final class Etcd3Wire implements AutoCloseable {
         try {
             channel = channels.to(endpoint, share);
         } catch (UncheckedIOException e) {
-            return new Attempt<>(new Reply.NoResponse<>(endpoint + ": " + e.getMessage()), true);
+            return new Attempt<>(new Reply.NoResponse<>(endpoint + ": " + Errors.text(e)), true);
         }
         if (!isConnected(channel, share)) {
             String problem = endpoint + whyUnreachable(channel, share);

@@ -6,8 +6,10 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.util.List;
 import java.util.Optional;
+import javax.naming.Context;
 
 /// The settings handling shared by the etcd v2 and v3 providers.
 abstract class EtcdProvider implements DcsProvider {
@@ -44,7 +46,7 @@ abstract class EtcdProvider implements DcsProvider {
             EtcdSettings.of(section, settings);
             return List.of();
         } catch (IllegalArgumentException e) {
-            return List.of(String.valueOf(e.getMessage()));
+            return List.of(Errors.text(e));
         }
     }
 

@@ -6,6 +6,7 @@ import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +162,7 @@ record EtcdSettings(
                         : Endpoint.parse(text, defaultPort);
             } catch (IllegalArgumentException e) {
                 throw section.wrong(
-                        key, "'" + text.replaceAll("^(\\w+://)?.*@", "$1") + "' " + e.getMessage());
+                        key, "'" + text.replaceAll("^(\\w+://)?.*@", "$1") + "' " + Errors.text(e));
             }
         }
 

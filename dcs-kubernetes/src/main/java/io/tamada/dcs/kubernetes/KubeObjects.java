@@ -1,6 +1,7 @@
 package io.tamada.dcs.kubernetes;
 
 import io.tamada.dcs.Json;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -169,7 +170,7 @@ final class KubeObjects implements AutoCloseable {
             }
             return null;
         } catch (IllegalArgumentException e) {
-            return "cannot parse the list of " + kind.resource() + ": " + e.getMessage();
+            return "cannot parse the list of " + kind.resource() + ": " + Errors.text(e);
         }
     }
 

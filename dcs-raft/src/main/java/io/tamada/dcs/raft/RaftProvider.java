@@ -13,11 +13,13 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import javax.naming.Context;
 import javax.net.ssl.SSLContext;
 
 /// The DCS provider for embedded Raft, configured by the `raft` section.
@@ -54,7 +56,7 @@ public final class RaftProvider implements DcsProvider {
             RaftSettings.of(section);
             return List.of();
         } catch (IllegalArgumentException e) {
-            return List.of(String.valueOf(e.getMessage()));
+            return List.of(Errors.text(e));
         }
     }
 

@@ -82,8 +82,7 @@ final class RaftRequestHandler {
         } catch (TimeoutException _) {
             return new Reply.Failed(TOO_LATE);
         } catch (ExecutionException e) {
-            return new Reply.Failed(
-                    String.valueOf(e.getCause() == null ? e : e.getCause().getMessage()));
+            return new Reply.Failed(Errors.text(e.getCause() == null ? e : e.getCause()));
         } catch (IllegalStateException e) {
             return new Reply.Failed("the Raft node is shutting down");
         }

@@ -5,6 +5,7 @@ import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,7 +152,7 @@ record RaftSettings(
         try {
             return text == null ? null : Address.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("raft." + key + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("raft." + key + ": " + Errors.text(e), e);
         }
     }
 
@@ -169,7 +170,7 @@ record RaftSettings(
                     addresses.add(Address.parse(String.valueOf(part)));
                 }
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("raft.partner_addrs: " + e.getMessage(), e);
+                throw new IllegalArgumentException("raft.partner_addrs: " + Errors.text(e), e);
             }
         }
         return addresses.stream().distinct().toList();

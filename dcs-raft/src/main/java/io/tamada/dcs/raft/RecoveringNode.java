@@ -2,6 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -83,7 +84,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
             LOG.log(System.Logger.Level.INFO, "raft: node restarted");
             return true;
         } catch (IllegalArgumentException e) {
-            LOG.log(System.Logger.Level.WARNING, e.getMessage());
+            LOG.log(System.Logger.Level.WARNING, Errors.text(e));
             return false;
         }
     }

@@ -5,6 +5,7 @@ import io.tamada.configuration.GivenSettings;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -79,9 +80,7 @@ public final class VoterMain {
             }
             return RecoveringNode.open(settings, RaftProvider.network(settings), new SystemTime());
         } catch (IllegalArgumentException e) {
-            errors.println(
-                    "tamada-raft-voter: "
-                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+            errors.println("tamada-raft-voter: " + Errors.text(e).lines().findFirst().orElse(""));
             return null;
         }
     }

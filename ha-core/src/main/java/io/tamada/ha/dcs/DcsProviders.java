@@ -1,5 +1,6 @@
 package io.tamada.ha.dcs;
 
+import io.tamada.ha.model.Errors;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class DcsProviders {
                 DcsProvider provider = providers.next();
                 found.bySection.put(provider.section(), provider);
             } catch (ServiceConfigurationError e) {
-                found.broken.add(String.valueOf(e.getMessage()));
+                found.broken.add(Errors.text(e));
             }
         }
     }

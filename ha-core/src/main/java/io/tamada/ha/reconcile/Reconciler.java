@@ -1,6 +1,7 @@
 package io.tamada.ha.reconcile;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -84,7 +85,7 @@ public final class Reconciler {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            failed(subject, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            failed(subject, Errors.text(e));
         }
         return false;
     }

@@ -122,10 +122,9 @@ final class Alarms {
         return texts.isEmpty() ? null : String.join("; ", texts);
     }
 
-    /// Omits a problem that an earlier one quotes, as a failed start quotes its cause.
     private static void add(List<Problem> all, @Nullable Problem problem) {
         if (problem != null
-                && all.stream().noneMatch(other -> other.message().contains(problem.message()))
+                && !all.contains(problem)
                 && all.stream().filter(other -> other.code().equals(problem.code())).count()
                         < SAME_CODE_MAX) {
             all.add(problem);

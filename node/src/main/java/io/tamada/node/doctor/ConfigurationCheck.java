@@ -32,16 +32,17 @@ final class ConfigurationCheck implements Check {
     }
 
     private static String why(Finding finding) {
-        if (finding.text().contains("loop_wait=") && finding.text().contains("ttl=")) {
-            return "a leader must have time for two renewal attempts before its lease expires";
-        }
-        if (finding.text().contains("without authentication")) {
-            return "any client that reaches the port can trigger a switchover and change the configuration";
-        }
         return switch (finding.severity()) {
             case REFUSED -> "the agent does not start with this configuration";
             case INVALID -> "the agent starts, but does not behave as configured";
-            case NOTICE -> "the setting may not have the intended effect";
+            case NOTICE ->
+                    switch (finding.path()) {
+                        case "bootstrap.dcs" ->
+                                "the agent adjusts such a value; for example, a leader must have time for two renewal attempts before its lease expires";
+                        case String path when path.matches(".*\\.(listen|bind_addr|self_addr)") ->
+                                "any client that reaches the port can trigger a switchover and change the configuration";
+                        default -> "the setting may not have the intended effect";
+                    };
         };
     }
 }

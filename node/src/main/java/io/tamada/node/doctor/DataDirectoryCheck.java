@@ -227,7 +227,7 @@ final class DataDirectoryCheck implements Check {
             found.add(
                     Diagnosis.problem(
                             ConfigurationCheck.NAME,
-                            String.valueOf(e.getMessage()),
+                            Errors.text(e),
                             "the agent does not start with this configuration",
                             "correct the setting"));
         }

@@ -75,9 +75,7 @@ final class MembersCheck implements Check {
                                             + " at "
                                             + peer.apiUrl()
                                             + " is unreachable: "
-                                            + (problem.startsWith("ConnectException")
-                                                    ? "connection refused"
-                                                    : problem),
+                                            + problem,
                                     "members that cannot reach each other cannot compare WAL positions, which can prevent a failover",
                                     "check that its agent is running and reachable from this host (firewall, TLS)"));
             case PeerClock.Shows(Instant at) -> {

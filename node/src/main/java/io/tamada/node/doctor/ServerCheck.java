@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Values;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class ServerCheck implements Check {
 
     private static Diagnosis refused(String server, String user, SQLException e, String why) {
         String state = String.valueOf(e.getSQLState());
-        String message = String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
+        String message = Errors.text(e).replaceAll("\\s+", " ").strip();
         return Diagnosis.problem(
                 NAME,
                 "cannot connect to " + server + " as user " + user + ": " + message,

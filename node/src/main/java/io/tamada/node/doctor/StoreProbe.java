@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -34,8 +35,7 @@ record StoreProbe(ReadResult result, Duration latency) {
                                 context.time()))) {
             return timedReads(store, context, timings.retryTimeout());
         } catch (IllegalArgumentException e) {
-            return new StoreProbe(
-                    new ReadResult.Unknown(String.valueOf(e.getMessage())), Duration.ZERO);
+            return new StoreProbe(new ReadResult.Unknown(Errors.text(e)), Duration.ZERO);
         }
     }
 

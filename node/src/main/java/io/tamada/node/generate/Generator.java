@@ -5,6 +5,7 @@ import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.SharedParameter;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -73,7 +74,7 @@ public record Generator(
             String typed =
                     asked.get("password") == null && wantsPassword(e) ? password.get() : null;
             if (typed == null) {
-                throw new SQLException(asked + ": " + e.getMessage(), e);
+                throw new SQLException(asked + ": " + Errors.text(e), e);
             }
             asked = asked.with("password", typed);
             server = RunningServer.ask(asked);

@@ -10,6 +10,7 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
@@ -173,7 +174,7 @@ final class UpgradeDriver {
                 new UpgradeSteps(parts, facts, lease).stop(false);
             }
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.ERROR, "Could not stop PostgreSQL: {0}", e.getMessage());
+            LOG.log(System.Logger.Level.ERROR, "Could not stop PostgreSQL: {0}", Errors.text(e));
             return FAILED;
         }
         if (parts.disk().server() == LocalState.Server.STOPPED) {

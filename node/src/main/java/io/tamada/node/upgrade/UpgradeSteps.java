@@ -8,6 +8,7 @@ import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
@@ -72,13 +73,13 @@ final class UpgradeSteps {
                             && task != UpgradeTask.PREPARE;
             return new Result(
                     passes ? Result.Kind.AGAIN : Result.Kind.FAILED,
-                    task.title() + " failed: " + e.getMessage());
+                    task.title() + " failed: " + Errors.text(e));
         } catch (IOException e) {
             return new Result(
                     Result.Kind.FAILED,
                     task.title()
                             + " failed: "
-                            + (e.getClass() == IOException.class ? e.getMessage() : e));
+                            + (e.getClass() == IOException.class ? Errors.text(e) : e));
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "Internal error while " + task.title(), e);
             return new Result(Result.Kind.FAILED, task.title() + " failed: " + e);
@@ -261,7 +262,7 @@ final class UpgradeSteps {
         try {
             disk.announce("rollback", record().plan().from().version());
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, e.getMessage());
+            LOG.log(System.Logger.Level.WARNING, Errors.text(e));
         }
     }
 

@@ -61,7 +61,7 @@ public final class Callbacks {
                     System.Logger.Level.ERROR,
                     "postgresql.callbacks.{0}: {1}",
                     event.text(),
-                    e.getMessage());
+                    Errors.text(e));
             return;
         }
         argv.add(event.text());

@@ -245,7 +245,7 @@ public final class Sql {
 
     /// Returns the first line of the server's error message.
     public static String problem(SQLException e) {
-        String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        String message = Errors.text(e).lines().findFirst().orElse("");
         for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof InvocationTargetException failed
                     && failed.getCause() instanceof IOException unusable) {

@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.dcs.upgrade.MemberCheck;
 import io.tamada.dcs.upgrade.MemberCheck.Remark;
 import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.ha.model.Errors;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.process.DetachedLauncher;
@@ -136,7 +137,7 @@ final class UpgradeCheck {
         } catch (SQLException e) {
             problem(failure + ": " + Sql.problem(e), "");
         } catch (IOException e) {
-            problem(failure + ": " + (e instanceof FileSystemException ? e : e.getMessage()), "");
+            problem(failure + ": " + (e instanceof FileSystemException ? e : Errors.text(e)), "");
         }
     }
 

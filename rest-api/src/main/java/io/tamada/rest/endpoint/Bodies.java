@@ -2,6 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Errors;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.Map;
@@ -86,7 +87,7 @@ final class Bodies {
                     ? bad(400, "The request body must be a non-empty JSON object")
                     : new Body.Given(object);
         } catch (JsonException e) {
-            return bad(400, String.valueOf(e.getMessage()));
+            return bad(400, Errors.text(e));
         }
     }
 

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Passes restart and reinitialize requests to this member's engine.
 final class OperatorEndpoint {
 
-    private static final String IN_PROGRESS = " already in progress";
-
     /// Added to the time that the operation itself may take.
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(60);
 
@@ -139,10 +137,10 @@ final class OperatorEndpoint {
     }
 
     private String busy(String text) {
-        if (text.endsWith(IN_PROGRESS)) {
+        if (!text.isBlank()) {
             return text;
         }
         String task = node.status().task();
-        return (task == null ? "another action" : task) + IN_PROGRESS;
+        return (task == null ? "another action" : task) + " already in progress";
     }
 }

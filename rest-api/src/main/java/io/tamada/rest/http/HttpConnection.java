@@ -192,7 +192,7 @@ final class HttpConnection implements Runnable {
             head = RequestHead.read(in);
         } catch (ProtocolException e) {
             int status = e instanceof RequestHead.UriTooLongException ? 414 : 400;
-            send(Response.text(status, "Malformed request: " + e.getMessage()), false, false);
+            send(Response.text(status, "Malformed request: " + Errors.text(e)), false, false);
             return finish(in, true);
         }
         if (!guard.end()) {

@@ -10,6 +10,7 @@ import io.tamada.client.internal.UrlAddress;
 import io.tamada.client.internal.sql.SqlClient;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
@@ -230,8 +231,7 @@ public final class ChaosRun implements AutoCloseable {
             throw new ClientException(
                     "%s: a superuser connection is required: %s; see --username and --password"
                             .formatted(
-                                    leader.name(),
-                                    String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+                                    leader.name(), Errors.text(e).lines().findFirst().orElse("")));
         }
     }
 
@@ -296,7 +296,7 @@ public final class ChaosRun implements AutoCloseable {
                 there.add(rows.getLong(1));
             }
         } catch (SQLException e) {
-            access.progress().warning("could not count the rows: " + e.getMessage());
+            access.progress().warning("could not count the rows: " + Errors.text(e));
             return lostBefore;
         }
         return written.lost(there);

@@ -2,6 +2,7 @@ package io.tamada.client.internal.sql;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.internal.UrlAddress;
+import io.tamada.ha.model.Errors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -45,7 +46,7 @@ public record SqlClient(
                 throw new ClientException(
                         "No PostgreSQL driver is installed: add the jar 'postgresql' to the class path");
             }
-            return new Result.Failed(String.valueOf(e.getMessage()).replace('\n', ' '));
+            return new Result.Failed(Errors.text(e).replace('\n', ' '));
         }
     }
 
@@ -90,8 +91,7 @@ public record SqlClient(
             }
             return last;
         } catch (SQLException e) {
-            return new Result.Failed(
-                    Objects.requireNonNullElse(e.getSQLState(), String.valueOf(e.getMessage())));
+            return new Result.Failed(Objects.requireNonNullElse(e.getSQLState(), Errors.text(e)));
         }
     }
 

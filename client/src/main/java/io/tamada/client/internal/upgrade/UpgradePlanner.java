@@ -14,6 +14,7 @@ import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
 import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -129,7 +130,7 @@ final class UpgradePlanner {
             } catch (IllegalArgumentException e) {
                 problem(
                         name,
-                        "its response is not valid: " + e.getMessage(),
+                        "its response is not valid: " + Errors.text(e),
                         "use the same release for the agents and this command");
             }
         } else {

@@ -11,6 +11,7 @@ import io.tamada.dcs.upgrade.UpgradeRecord.Progress;
 import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
@@ -61,7 +62,7 @@ final class UpgradeWatch {
         try {
             view = access.dcs().read().view();
         } catch (ClientException.Unavailable e) {
-            return givesUp(e.getMessage());
+            return givesUp(Errors.text(e));
         }
         UpgradeRecord record = UpgradeCodec.decode(view);
         if (record == null || !record.plan().id().equals(id)) {

@@ -108,7 +108,7 @@ public final class Listener implements AutoCloseable {
                     "raft: cannot listen on "
                             + at
                             + " ("
-                            + e.getMessage()
+                            + Errors.text(e)
                             + "); stop the process that uses this port, or set raft.bind_addr to a free address on this host",
                     e);
         } catch (IOException | RuntimeException e) {
