@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>tamada-jdbc</artifactId>
