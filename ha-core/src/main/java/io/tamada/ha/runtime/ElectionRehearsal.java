@@ -5,6 +5,8 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
@@ -33,6 +35,7 @@ final class ElectionRehearsal {
         ClusterView released =
                 view.toBuilder()
                         .leader(LeaderKey.free())
+                        .member(MemberStatus.builder(leader).state(PostgresState.STOPPED).build())
                         .status(view.status().withOptime(standby.position()))
                         .failover(new FailoverRequest.Switchover(leader, seen.me().name(), null))
                         .build();

@@ -201,6 +201,12 @@ final class StatusPublisher {
                                 times,
                                 step.memory().election().generation()));
         show(now);
+        publishKey(now, seen, step);
+        emit(lastEmitted, now);
+        lastEmitted = now;
+    }
+
+    private void publishKey(HaStatus now, Observation seen, Step step) throws InterruptedException {
         if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                 && !DuplicateName.isTaken(seen)) {
             var timings = seen.settings().timings();
@@ -215,8 +221,6 @@ final class StatusPublisher {
                     observer.deadlines().store(seen.settings()));
             context.peers().keepWarm(others(view));
         }
-        emit(lastEmitted, now);
-        lastEmitted = now;
     }
 
     private List<Peer> others(ClusterView view) {
@@ -227,10 +231,11 @@ final class StatusPublisher {
     }
 
     /// Updates the snapshot during a cycle, so that client routing changes immediately. A new
-    /// primary, or one that has released its lease, has much to do before the cycle ends.
+    /// primary, or one that has released its lease, has much to do before the cycle ends. Poolers
+    /// and Kubernetes Services follow the member key, so a promotion is published there too.
     ///
     /// Callers that wait for the end of a cycle keep waiting, and no position is reported as final.
-    void showChange(Observation seen, Step step) {
+    void showChange(Observation seen, Step step) throws InterruptedException {
         HaStatus before = status;
         boolean leads = observer.expiryNanos() != null;
         if (leads != (before.leaseEdgeNanos() != null)
@@ -244,6 +249,11 @@ final class StatusPublisher {
                                     before.nextTurnNanos(),
                                     before.turnTimes(),
                                     null));
+            if (seen.lease() != null
+                    && seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)
+                    && result.succeeded()) {
+                publishKey(status, seen, step);
+            }
         }
     }
 
