@@ -45,7 +45,9 @@ final class Mutants {
     private static final Map<String, String> ELUSIVE =
             Map.of(
                     "refusal-unheard",
-                    "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own");
+                    "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own",
+                    "follows-another-branch",
+                    "members reserve timeline numbers, so two branches rarely share one; DivergedTimelinesTest catches it");
 
     private Mutants() {}
 

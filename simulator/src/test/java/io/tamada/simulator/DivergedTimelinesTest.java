@@ -171,6 +171,15 @@ class DivergedTimelinesTest {
         assertThat(s.broken()).contains("TimelineGrows");
     }
 
+    @Test
+    void aMemberThatIgnoredTheComparisonWouldStreamWalOfTheOtherBranch() {
+        Scenario s = cluster(Mutants.named("follows-another-branch"), false, "a", "b", "c");
+        losePrimary(s);
+        writeOneTimelineTwice(s);
+        s.passTtls(1);
+        assertThat(s.broken()).contains("TimelineGrows");
+    }
+
     /// The leader's timeline is newer, which usually calls for `pg_rewind`. But the leader descends
     /// from the other timeline 2, and the options forbid removing the data directory.
     @Test
