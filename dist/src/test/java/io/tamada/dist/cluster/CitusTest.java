@@ -113,6 +113,8 @@ class CitusTest {
         assertThat(coordinators.control("", "list").out())
                 .contains("+ Citus cluster: demo")
                 .contains("| Group |");
+        assertThat(coordinators.control("", "upgrade", "--bin-dir", "/usr/bin", "--force").out())
+                .contains("a Citus cluster cannot be upgraded");
     }
 
     @Test

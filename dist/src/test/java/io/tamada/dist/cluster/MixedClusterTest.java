@@ -117,6 +117,8 @@ class MixedClusterTest {
         command(patroni, "switchover", "--candidate", three.name(), "--force");
         awaitLeader(three);
         awaitSynchronous(three, List.of(one, two));
+        assertThat(tamada.control(three, "", "upgrade", "--bin-dir", "/usr/bin", "--check").out())
+                .contains(two.name() + ": it runs Patroni", "nothing was changed");
         command(tamada, "switchover", "--candidate", two.name(), "--force");
         awaitLeader(two);
         awaitSynchronous(two, List.of(one, three));

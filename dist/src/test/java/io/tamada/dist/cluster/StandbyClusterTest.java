@@ -1,5 +1,7 @@
 package io.tamada.dist.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
@@ -74,6 +76,8 @@ class StandbyClusterTest {
         awaitFollowing(west);
         east.awaitPrimary().query("CREATE TABLE kept AS SELECT 1 AS n");
         awaitRows(west, "1");
+        assertThat(west.control("", "upgrade", "--bin-dir", "/usr/bin", "--force").out())
+                .contains("a standby cluster cannot be upgraded");
     }
 
     private void theFirstIsLost() throws Exception {

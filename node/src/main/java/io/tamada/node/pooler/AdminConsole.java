@@ -116,7 +116,7 @@ final class AdminConsole {
         try {
             var _ = run("PAUSE", settings.pauseTimeout(), stillWanted);
         } catch (IOException _) {
-            // The next observation shows what came of it.
+            // The next observation shows the result.
         }
     }
 

@@ -263,7 +263,7 @@ public final class MajorUpgrade {
         return record;
     }
 
-    /// The agents write the record too, so the change is decided anew after each conflict.
+    /// The agents write the record too, so the change is decided again after each conflict.
     private OperationResult change(
             Phase wanted, BiFunction<GroupView, UpgradeRecord, UpgradeRecord> change) {
         for (int i = 0; i < WRITES_MAX; i++) {
