@@ -64,6 +64,7 @@ class RewindTest extends ServerFixture {
     }
 
     @Test
+    @Tag("full")
     void aStandbyThatWasKilledIsRewoundToo() {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         assertThat(old.manager.fence(old.soon())).isTrue();
@@ -84,6 +85,7 @@ class RewindTest extends ServerFixture {
 
     /// Since PostgreSQL 13 by `pg_rewind` itself, where the server's configuration says how.
     @Test
+    @Tag("full")
     void itIsBroughtForOneThatWasAStandbySince() {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         rewinds();

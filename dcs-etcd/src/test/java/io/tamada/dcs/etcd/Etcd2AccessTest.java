@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Users and certificates by version 2 of the interface, on real servers.
 @Tag("integration")
+@Tag("full")
 class Etcd2AccessTest {
 
     private static final KeyPaths PATHS = KeyPaths.of("/service", "access", null);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /// What fails around a store that uses version 2 of the interface.
 @Tag("integration")
+@Tag("full")
 class Etcd2FaultsTest extends EtcdFaultsContract {
 
     @Override

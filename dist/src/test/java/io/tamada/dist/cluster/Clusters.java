@@ -1,8 +1,10 @@
 package io.tamada.dist.cluster;
 
 import io.tamada.dist.Programs;
+import io.tamada.harness.ClassCache;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Software;
 import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,8 +33,14 @@ final class Clusters implements BeforeAllCallback, AfterEachCallback, AfterAllCa
 
     /// A cluster whose files are below this directory.
     ClusterBuilder in(Path folder) {
+        return in(folder, Programs.tamada());
+    }
+
+    /// The same with other software.
+    ClusterBuilder in(Path folder, Software software) {
         try {
-            return new ClusterBuilder(folder, Programs.tamada(), Programs.postgres())
+            ClassCache.recordOnce(Programs.tamada(), Programs.postgres());
+            return new ClusterBuilder(folder, software, Programs.postgres())
                     .parameters("wal_retrieve_retry_interval: 500ms")
                     .onBuild(opened::push);
         } catch (IOException e) {

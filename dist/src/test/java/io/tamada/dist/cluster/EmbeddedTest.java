@@ -114,10 +114,16 @@ class EmbeddedTest {
         return member.log().lines().filter("closed"::equals).count();
     }
 
-    /// The projects with etcd alone and with Raft alone are run by the test above and by
+    @Test
+    void oneBackendWorksAloneAndWithAllOthers() throws Exception {
+        eachBackendWorksAloneAndWithAllOthers("zookeeper");
+    }
+
+    /// The projects with etcd alone and with Raft alone are run by the first test and by
     /// `dev/examples`.
     @ParameterizedTest
-    @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd", "raft"})
+    @Tag("full")
+    @ValueSource(strings = {"consul", "kubernetes", "etcd", "raft"})
     void eachBackendWorksAloneAndWithAllOthers(String backend) throws Exception {
         Cluster cluster = on(backend).members(1).build();
         for (String project :

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// One primary after another is killed while replication is stalled. Synchronous replication loses
 /// no acknowledged commit; asynchronous replication does, which shows that the test can fail.
@@ -34,13 +32,19 @@ class FailoversTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "quorum"})
-    void acknowledgedRowsSurvive(String mode) throws Exception {
-        assertThat(rowsLostInFailovers(mode, FAILOVERS)).isEmpty();
+    @Test
+    void acknowledgedRowsSurvive() throws Exception {
+        assertThat(rowsLostInFailovers("on", FAILOVERS)).isEmpty();
     }
 
     @Test
+    @Tag("full")
+    void acknowledgedRowsSurviveWithQuorumCommit() throws Exception {
+        assertThat(rowsLostInFailovers("quorum", FAILOVERS)).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
     void asynchronousReplicationLosesTheRowsThatWereNotSent() throws Exception {
         assertThat(rowsLostInFailovers("off", 1)).isNotEmpty();
     }

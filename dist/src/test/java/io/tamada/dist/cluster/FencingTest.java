@@ -44,6 +44,7 @@ class FencingTest {
 
     /// Shows that the test above can fail.
     @Test
+    @Tag("full")
     void withoutTheLeaseGuardThereIsSplitBrain() throws Exception {
         Cluster cluster = cluster("off");
         Member old = cluster.awaitPrimary();

@@ -190,6 +190,7 @@ class InterruptedPromotionTest {
     }
 
     @Test
+    @Tag("full")
     void aHistoryFileFromATrialRestoreIsNotFollowed() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         Cluster cluster =

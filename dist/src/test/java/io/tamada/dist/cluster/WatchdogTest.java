@@ -59,6 +59,7 @@ class WatchdogTest {
     /// The time of the device is shorter than that of the lease, which runs on when the store is
     /// gone.
     @Test
+    @Tag("full")
     void aPrimaryThatStopsForWantOfTheStoreIsNotReset() throws Exception {
         Path machine = compiledMachine();
         Cluster cluster = clusters.in(folder).timings(TIMINGS).start();

@@ -1,0 +1,77 @@
+package io.tamada.harness;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/// Records the agent's class cache from one member of a small cluster. With it, a start takes half
+/// the CPU time.
+public final class ClassCache {
+
+    private static final String CORE = "tamada-ha-core-";
+
+    private ClassCache() {}
+
+    /// @param folder an empty directory
+    /// @param postgres the directory of PostgreSQL's programs
+    public static void record(Path folder, Software software, Path postgres, Path output)
+            throws IOException, InterruptedException {
+        Cluster cluster = new ClusterBuilder(folder, software, postgres).build();
+        Member recorded = cluster.members().getFirst();
+        try (cluster) {
+            recorded.environment().put("TAMADA_JAVA_OPTS", "-XX:AOTCacheOutput=" + output);
+            cluster.start();
+            cluster.awaitHealthy();
+            recorded.environment().clear();
+            cluster.ctl("list");
+            recorded.stop();
+        }
+    }
+
+    /// Puts the cache into a writable distribution that has none, as `./demo --build` does. Other
+    /// processes that want it wait.
+    public static synchronized void recordOnce(Software software, Path postgres)
+            throws IOException {
+        Path lib = software.agent().resolveSibling("../lib").normalize();
+        Path cache = cacheIn(lib);
+        if (Files.exists(cache) || !Files.isWritable(lib)) {
+            return;
+        }
+        Path folder = Files.createTempDirectory("tamada-cache");
+        try (FileChannel channel =
+                        FileChannel.open(
+                                lib.resolveSibling("../class-cache.lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                FileLock _ = channel.lock()) {
+            if (!Files.exists(cache)) {
+                Path partial = lib.resolveSibling("../class-cache.partial").normalize();
+                record(folder, software, postgres, partial);
+                Files.move(partial, cache, StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while recording the class cache", e);
+        } finally {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static Path cacheIn(Path lib) throws IOException {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, CORE + "*.jar")) {
+            String jar = lib.relativize(jars.iterator().next()).toString();
+            return lib.resolve(jar.replace(CORE, "tamada-").replace(".jar", ".aot"));
+        }
+    }
+}
