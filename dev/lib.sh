@@ -106,6 +106,13 @@ require_newer_postgresql() {
     export TAMADA_NEW_BIN_DIR
 }
 
+# Sets `releases` to the commits that count as releases, and exports where dev/releases builds them.
+find_releases() {
+    releases=(dacf4e4 b232ac71)
+    [ "$(id -u)" != 0 ] || : "${TAMADA_RELEASES:=/var/cache/tamada/releases}"
+    export TAMADA_RELEASES=${TAMADA_RELEASES:-$HOME/.cache/tamada/releases}
+}
+
 require_maven() {
     # Suppresses the JVM warnings that Maven's own libraries cause in every run.
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}"

@@ -69,6 +69,13 @@ public final class Programs {
         return path;
     }
 
+    /// An earlier release, which `dev/releases` builds; the test is skipped where it is not there.
+    public static Software release(String commit) {
+        Path tree = Path.of(System.getenv().getOrDefault("TAMADA_RELEASES", "/"), commit);
+        assumeTrue(Files.exists(tree.resolve(".built")), "dev/releases has not built " + commit);
+        return Software.tamada(tree.resolve("dist/target/tamada"));
+    }
+
     private static Optional<Path> find(String name, List<Path> places) {
         return places.stream()
                 .map(place -> place.resolve(name))

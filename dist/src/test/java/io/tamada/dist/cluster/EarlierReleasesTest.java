@@ -1,0 +1,107 @@
+package io.tamada.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dist.Programs;
+import io.tamada.harness.AcknowledgedWrites;
+import io.tamada.harness.Cluster;
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.harness.Software;
+import io.tamada.testkit.Eventually;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A cluster that an earlier release created gets today's agents member by member, under a writer.
+@Tag("integration")
+@Tag("full")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class EarlierReleasesTest {
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    @ParameterizedTest
+    @CsvSource({"dacf4e4, raft", "b232ac71, raft", "dacf4e4, etcd", "b232ac71, etcd"})
+    void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
+        Software old = Programs.release(commit);
+        Software today = Programs.tamada();
+        ClusterBuilder builder =
+                clusters.in(folder, old).superuserOverTcp().dynamic("synchronous_mode: true");
+        if (dcs.equals("etcd")) {
+            builder.dcs(Dcs.etcd(clusters.etcd(folder).port()));
+        }
+        Cluster cluster = builder.start();
+        cluster.configure(Map.of("maximum_lag_on_failover", 123456789));
+        cluster.awaitSynchronousStandby();
+        Member first = cluster.awaitPrimary();
+        Member upgraded = cluster.synchronousStandbys().getFirst();
+        AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
+        try (writes) {
+            writes.awaitMore(5);
+            replace(cluster, upgraded, today);
+            assertThat(
+                            today.control(
+                                            upgraded,
+                                            "",
+                                            "upgrade",
+                                            "--bin-dir",
+                                            "/usr/bin",
+                                            "--check")
+                                    .out())
+                    .contains(first.name() + ": its agent does not support this command");
+
+            // Each release takes over from the other, on the other's command.
+            switchOver(cluster, old, upgraded);
+            writes.awaitMore(5);
+            switchOver(cluster, today, first);
+            writes.awaitMore(5);
+
+            // The last member of the earlier release leads when it is lost.
+            for (Member member : cluster.membersExcept(first)) {
+                if (!member.equals(upgraded)) {
+                    replace(cluster, member, today);
+                }
+            }
+            cluster.awaitSynchronousStandby();
+            first.killHost();
+            cluster.awaitPrimaryAmong(cluster.membersExcept(first));
+            writes.awaitMore(5);
+            first.start(today);
+            Verdicts.awaitRecovery(cluster);
+        }
+        assertThat(writes.lost()).isEmpty();
+        assertThat(cluster.awaitPrimary().rest().get("/config").body()).contains("123456789");
+        assertThat(today.control(first, "", "history").output()).contains(upgraded.name());
+    }
+
+    private static void replace(Cluster cluster, Member member, Software with) throws IOException {
+        member.stop();
+        member.start(with);
+        cluster.awaitHealthy();
+    }
+
+    private static void switchOver(Cluster cluster, Software tool, Member to) throws Exception {
+        cluster.awaitHealthy();
+        // Only a synchronous standby is a candidate.
+        cluster.configure(Map.of("synchronous_node_count", 2));
+        Eventually.await(
+                to + " is synchronous",
+                Cluster.TIMEOUT,
+                () -> cluster.synchronousStandbys().contains(to));
+        assertThat(tool.control(to, "", "switchover", "--candidate", to.name(), "--force").output())
+                .contains("Successfully switched over");
+        cluster.awaitPrimaryAmong(List.of(to));
+        cluster.awaitHealthy();
+    }
+}
