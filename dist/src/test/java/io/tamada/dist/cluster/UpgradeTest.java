@@ -104,7 +104,8 @@ class UpgradeTest {
                             "pg2: keeps its table files",
                             "pg3: stops and keeps the old version",
                             "Upgraded to version " + version,
-                            "ALTER EXTENSION amcheck UPDATE");
+                            "ALTER EXTENSION amcheck UPDATE")
+                    .doesNotContain("did not load");
             writes.awaitMore(10);
             assertThat(fixture.leader.query("SELECT count(*) FROM scratch")).isEqualTo("100");
             fixture.leader.query("UPDATE kept SET tags = tags || 'new=>1' WHERE id % 7 = 0");
@@ -305,6 +306,7 @@ class UpgradeTest {
                         "{postgresql: {parameters: {wal_level: logical, archive_mode: 'on', archive_command: /bin/true}}}",
                         UpgradeFixture.Layout.PLAIN);
         fixture.leader.query("CREATE EXTENSION adminpack; CREATE TABLE odd (p regproc)");
+        fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
         fixture.cluster.configure(
                 Map.of(
                         "slots",
@@ -344,6 +346,8 @@ class UpgradeTest {
                         "pg1: extension adminpack is not installed",
                         "pg3: extension adminpack",
                         "public.odd.p",
+                        "the schema did not load into version 17: column",
+                        "checkpoints_timed",
                         "logical slot feed is not carried over",
                         "archive its WAL",
                         "pg2: version 17 does not start",

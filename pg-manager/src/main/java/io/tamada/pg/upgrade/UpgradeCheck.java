@@ -108,7 +108,7 @@ final class UpgradeCheck {
                         if (runnable) {
                             attempt(
                                     "a cluster of the new version cannot be created",
-                                    () -> rehearse(server));
+                                    () -> rehearse(server, leaderUrl == null));
                         }
                     }
                 });
@@ -357,7 +357,7 @@ final class UpgradeCheck {
         }
     }
 
-    private void rehearse(Connection server)
+    private void rehearse(Connection server, boolean primary)
             throws IOException, SQLException, InterruptedException {
         Volume data = Volume.at(instance.data.root());
         removeScratch(data);
@@ -376,6 +376,9 @@ final class UpgradeCheck {
             attempt(
                     "the data is not compatible",
                     new PgUpgrade(instance, old.binDir(), programs, next, user)::check);
+            if (primary) {
+                checkSchema(next, sockets, user);
+            }
             attempt(
                     "version " + to + " does not start with this member's configuration",
                     () -> {
@@ -390,6 +393,31 @@ final class UpgradeCheck {
             Trees.delete(sockets);
             removeScratch(data);
         }
+    }
+
+    private void checkSchema(Path next, Path sockets, String user)
+            throws SQLException, InterruptedException {
+        List<String> errors = new ArrayList<>();
+        try {
+            whileRunning(
+                    next,
+                    sockets,
+                    List.of(),
+                    () ->
+                            errors.addAll(
+                                    SchemaTrial.errors(
+                                            instance,
+                                            programs,
+                                            next.resolveSibling("schema.sql"),
+                                            sockets,
+                                            user)));
+        } catch (IOException e) {
+            errors.add(Errors.text(e));
+        }
+        errors.forEach(error ->
+                warning(
+                        "the schema did not load into version " + to + ": " + error,
+                        "change or drop that object; otherwise the upgrade probably fails and is rolled back"));
     }
 
     private void checkExtensions(Path sockets, String user) throws SQLException {

@@ -1,0 +1,78 @@
+package io.tamada.pg.upgrade;
+
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.sql.ToolLogin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Loads the running server's schema into a temporary server of the new version. `pg_upgrade
+/// --check` does not, and so misses a view on a removed catalog column or an aggregate on a changed
+/// function.
+///
+/// An error is no proof: `pg_upgrade` keeps the installed versions of extensions, and this does
+/// not.
+final class SchemaTrial {
+
+    private static final Pattern ERROR = Pattern.compile("ERROR: +(\\w{5}): (.*)");
+
+    /// The new cluster already has the bootstrap superuser.
+    private static final String DUPLICATE_OBJECT = "42710";
+
+    private static final int ERRORS_MAX = 5;
+
+    private SchemaTrial() {}
+
+    /// @param dump a file that only this user can reach
+    /// @param sockets where the temporary server listens, and trusts `user`
+    /// @return the first distinct errors
+    static List<String> errors(
+            PostgresInstance instance, Installation programs, Path dump, Path sockets, String user)
+            throws IOException, InterruptedException {
+        try (ToolLogin login =
+                ToolLogin.to(
+                        instance,
+                        instance.localAddress(instance.settings.useUnixSocket),
+                        instance.settings.superuser,
+                        instance.settings.database)) {
+            Installation.run(
+                    programs.command(
+                                    "pg_dumpall",
+                                    "--dbname=" + login.conninfo(),
+                                    "--no-password",
+                                    "--schema-only",
+                                    "--no-tablespaces",
+                                    "--no-subscriptions",
+                                    "--no-role-passwords",
+                                    "--no-sync",
+                                    "--lock-wait-timeout=30s",
+                                    "--file=" + dump)
+                            .with(login.environment())
+                            .in(dump.resolveSibling(".")));
+        }
+        String output =
+                Installation.attempt(
+                                programs.command(
+                                                "psql",
+                                                "--no-psqlrc",
+                                                "--quiet",
+                                                "--no-password",
+                                                "--set=VERBOSITY=verbose",
+                                                "--host=" + sockets,
+                                                "--port=5432",
+                                                "--username=" + user,
+                                                "--dbname=postgres",
+                                                "--output=/dev/null",
+                                                "--file=" + dump)
+                                        .in(dump.resolveSibling(".")))
+                        .err();
+        return ERROR.matcher(output)
+                .results()
+                .filter(error -> !error.group(1).equals(DUPLICATE_OBJECT))
+                .map(error -> error.group(2))
+                .distinct()
+                .limit(ERRORS_MAX)
+                .toList();
+    }
+}
