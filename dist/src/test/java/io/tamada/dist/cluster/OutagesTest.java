@@ -119,8 +119,10 @@ class OutagesTest {
         staysPrimary(primary);
         Verdicts.await(primary, State.DEGRADED, "login_refused");
 
-        primary.edit("{postgresql: {authentication: {superuser: {password: changed}}}}");
-        primary.rest().post("/reload", Map.of());
+        for (Member member : cluster.members()) {
+            member.edit("{postgresql: {authentication: {superuser: {password: changed}}}}");
+            member.rest().post("/reload", Map.of());
+        }
         awaitNoAlarm(primary);
         assertThat(primary.rest().status("/health")).isEqualTo(200);
         Verdicts.awaitRecovery(cluster);
