@@ -11,7 +11,6 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
-import io.tamada.simulator.baton.Reply;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

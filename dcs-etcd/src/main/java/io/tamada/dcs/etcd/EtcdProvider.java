@@ -9,7 +9,6 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import java.util.List;
 import java.util.Optional;
-import javax.naming.Context;
 
 /// The settings handling shared by the etcd v2 and v3 providers.
 abstract class EtcdProvider implements DcsProvider {

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import javax.naming.Context;
 import javax.net.ssl.SSLContext;
 
 /// The DCS provider for embedded Raft, configured by the `raft` section.
