@@ -37,6 +37,7 @@ final class PolicyStateUpdater {
             if (!view.isLeaderless() && d.memory.cluster.lastHealthy() == null) {
                 RequestState.restore(d, view);
             }
+            RequestState.update(d, view);
             ClusterState.update(d, view);
             LeaseState.update(d, view);
             FailsafeListState.update(d, view);

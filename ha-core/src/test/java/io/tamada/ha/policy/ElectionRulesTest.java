@@ -364,6 +364,14 @@ class ElectionRulesTest {
     }
 
     @Test
+    void a_failover_that_is_requested_long_after_the_loss_of_the_leader_is_carried_out() {
+        Given behind = raceAt(999).later(Given.TTL.multipliedBy(10));
+        behind.turn().ends(Rule.NOT_THE_HEALTHIEST);
+
+        behind.failoverTo("a").turn().never(Rule.CLEAR_REQUEST).ends(Rule.PROMOTE);
+    }
+
+    @Test
     void every_candidate_is_named_with_its_reason() {
         Turn turn =
                 raceAt(999)

@@ -109,7 +109,10 @@ final class Remembered {
                         from.waits().unsettled(),
                         from.waits().nameTaken()),
                 new RequestState(
-                        scheduledRestart, syncDutyReleasedAtNanos, from.requests().abandonedStop()),
+                        scheduledRestart,
+                        syncDutyReleasedAtNanos,
+                        from.requests().abandonedStop(),
+                        from.requests().pending()),
                 new ClusterState(
                         lastHealthy, dcs, from.cluster().heartbeat(), from.cluster().leaderProbe()),
                 new BootstrapState(bootstrap, from.bootstrap().idleClaim()),

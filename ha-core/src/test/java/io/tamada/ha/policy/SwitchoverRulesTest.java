@@ -392,8 +392,9 @@ class SwitchoverRulesTest {
 
     @Test
     void a_candidate_that_is_well_goes_first_for_one_ttl() {
-        heir().switchover("b", "c")
-                .later(Duration.ofSeconds(30))
+        Given other = heir().switchover("b", "c");
+        other.turn().ends(Rule.CANDIDATE_GOES_FIRST);
+        other.later(Duration.ofSeconds(30))
                 .turn()
                 .goes(Rule.ASK_PEERS, Rule.WIN_RACE, Rule.PROMOTE);
     }
@@ -421,7 +422,7 @@ class SwitchoverRulesTest {
     void the_former_leader_leaves_it_to_others_for_one_ttl() {
         Given former = heir().switchover("a", null);
         former.turn().goes(Rule.ASK_SUCCESSORS, Rule.OTHERS_GO_FIRST);
-        heir().switchover("a", null).later(Duration.ofSeconds(30)).turn().passes(Rule.WIN_RACE);
+        former.later(Duration.ofSeconds(30)).turn().passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -481,17 +482,14 @@ class SwitchoverRulesTest {
 
     @Test
     void in_pause_a_candidate_that_is_well_has_one_ttl_to_take_over() {
-        handedOverInPause()
-                .peer("b", standbyAt(1000))
-                .switchover("a", "b")
-                .turn()
-                .goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
-        handedOverInPause()
-                .peer("b", standbyAt(1000))
-                .switchover("a", "b")
-                .later(Given.TTL)
-                .turn()
-                .ends(Rule.PROMOTE);
+        // Its time begins with the request, however long there has been no leader.
+        Given former =
+                handedOverInPause()
+                        .later(Given.TTL)
+                        .peer("b", standbyAt(1000))
+                        .switchover("a", "b");
+        former.turn().goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
+        former.later(Given.TTL).turn().ends(Rule.PROMOTE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.recovery.StartState;
@@ -14,12 +15,28 @@ import org.jspecify.annotations.Nullable;
 /// @param syncDutyReleasedAtNanos when this standby asked to leave the synchronous standbys, in
 ///   order to stop
 /// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
+/// @param pending the switchover or failover request in the DCS
 public record RequestState(
         @Nullable ScheduledRestart scheduledRestart,
         @Nullable Long syncDutyReleasedAtNanos,
-        @Nullable String abandonedStop) {
+        @Nullable String abandonedStop,
+        @Nullable Pending pending) {
 
-    public static final RequestState NONE = new RequestState(null, null, null);
+    public static final RequestState NONE = new RequestState(null, null, null, null);
+
+    /// @param sinceNanos when this member first saw it
+    public record Pending(Revision request, long sinceNanos) {}
+
+    public static void update(DecisionContext d, ClusterView view) {
+        RequestState s = d.memory.requests;
+        Revision request = view.failover() == null ? null : view.failover().revision();
+        if (s.pending == null || !s.pending.request.equals(request)) {
+            Pending now = request == null ? null : new Pending(request, d.seen.now());
+            d.memory.requests =
+                    new RequestState(
+                            s.scheduledRestart, s.syncDutyReleasedAtNanos, s.abandonedStop, now);
+        }
+    }
 
     /// Restores a scheduled restart that the previous agent run published.
     public static void restore(DecisionContext d, ClusterView view) {
@@ -31,18 +48,20 @@ public record RequestState(
 
     static void schedule(DecisionContext d, @Nullable ScheduledRestart restart) {
         RequestState s = d.memory.requests;
-        d.memory.requests = new RequestState(restart, s.syncDutyReleasedAtNanos, s.abandonedStop);
+        d.memory.requests =
+                new RequestState(restart, s.syncDutyReleasedAtNanos, s.abandonedStop, s.pending);
     }
 
     public static void releasesSyncDuty(DecisionContext d, boolean releases) {
         RequestState s = d.memory.requests;
         Long since = d.since(s.syncDutyReleasedAtNanos, releases);
-        d.memory.requests = new RequestState(s.scheduledRestart, since, s.abandonedStop);
+        d.memory.requests = new RequestState(s.scheduledRestart, since, s.abandonedStop, s.pending);
     }
 
     public static void stopAbandoned(DecisionContext d, @Nullable String why) {
         RequestState s = d.memory.requests;
-        d.memory.requests = new RequestState(s.scheduledRestart, s.syncDutyReleasedAtNanos, why);
+        d.memory.requests =
+                new RequestState(s.scheduledRestart, s.syncDutyReleasedAtNanos, why, s.pending);
     }
 
     public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {

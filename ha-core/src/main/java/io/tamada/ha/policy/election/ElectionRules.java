@@ -23,6 +23,7 @@ import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.leader.Handover;
 import io.tamada.ha.policy.leader.SuccessionRules;
 import io.tamada.ha.policy.leader.SwitchoverRules;
@@ -315,6 +316,13 @@ public final class ElectionRules {
         return request;
     }
 
+    /// A request has one ttl without a leader. An operator may make it long after the race began.
+    private static boolean requestHasHadItsTurn(DecisionContext d) {
+        RequestState.Pending pending = d.memory.requests.pending();
+        return raceLasts(d, d.ttl())
+                && (pending == null || d.hasElapsed(pending.sinceNanos(), d.ttl()));
+    }
+
     /// The leader used its own clock, which may be ahead of the local one.
     private static boolean isForLater(DecisionContext d, Instant due) {
         boolean longTurns = d.loopWait().compareTo(CLOCKS_DIFFER) > 0;
@@ -328,7 +336,7 @@ public final class ElectionRules {
         return key != null
                         && d.me().equals(key.value().target())
                         && !d.paused()
-                        && raceLasts(d, d.ttl())
+                        && requestHasHadItsTurn(d)
                         && d.notYet(Rule.CLEAR_REQUEST)
                 ? SwitchoverRules.clear(d, key, "this member cannot be promoted")
                 : null;
@@ -357,7 +365,7 @@ public final class ElectionRules {
                 request instanceof FailoverRequest.Switchover(MemberName leader, _, _, _)
                         ? leader
                         : null;
-        if (target != null && !raceLasts(d, d.ttl())) {
+        if (target != null && !requestHasHadItsTurn(d)) {
             Decision waiting = waitForCandidate(d, view, target, mine);
             if (waiting != null) {
                 return waiting;
@@ -435,7 +443,7 @@ public final class ElectionRules {
                 mine,
                 d.standbyCluster() ? null : view.status().optime())) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ when !raceLasts(d, d.ttl()) ->
+            case SuccessionRules.Answer.Yes _ when !requestHasHadItsTurn(d) ->
                     d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
             case SuccessionRules.Answer.Yes _, SuccessionRules.Answer.No _ -> null;
         };
