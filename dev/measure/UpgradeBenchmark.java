@@ -79,8 +79,9 @@ final class UpgradeBenchmark {
                         "INSERT INTO big SELECT generate_series(1, "
                                 + Math.min(50, megabytes - i) * ROWS_PER_MEGABYTE
                                 + "), ''");
+                // In steps, because one run could outlast the timeout of a query.
+                leader.query("VACUUM big");
             }
-            leader.query("VACUUM");
             Duration alone = alone(leader, Files.createDirectory(folder.resolve("alone")));
             try (AcknowledgedWrites writer =
                     new AcknowledgedWrites(cluster.members(), WRITE_PAUSE, RECONNECT_PAUSE)) {
