@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Speaks for a member that has no engine: in its member key, in the REST API and in failsafe mode.
 final class StandIn {
 
-    /// An upgrade or a rollback does not get on.
+    /// An upgrade or a rollback has stalled.
     static final AlarmCode STALLED = AlarmCode.critical("upgrade_stalled");
 
     private static final LocalPostgres STOPPED =

@@ -213,7 +213,7 @@ final class UpgradeDriver {
             return turn();
         } catch (IOException | RuntimeException e) {
             if (!activity.equals(e.toString())) {
-                LOG.log(System.Logger.Level.ERROR, "The major upgrade cannot go on", e);
+                LOG.log(System.Logger.Level.ERROR, "The major upgrade cannot continue", e);
             }
             waiting(e.toString());
             show(null);
@@ -449,7 +449,7 @@ final class UpgradeDriver {
         if (time.nanos() - activitySinceNanos >= ALARM_AFTER.toNanos()) {
             problem =
                     StandIn.STALLED.problem(
-                            "the major upgrade does not get on: " + reason,
+                            "the major upgrade has stalled: " + reason,
                             "see tamadactl upgrade --status");
         }
     }
