@@ -25,7 +25,9 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.bootstrap.TemporaryLogin;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.config.ReplicationSource;
 import io.tamada.pg.config.ServerSettings;
+import io.tamada.pg.config.SynchronousNames;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.ServerReadBack;
@@ -95,6 +97,8 @@ public final class PostgresManager implements PostgresControl {
     private final PublishedAddress address = new PublishedAddress();
     private final PromotionCheckpoint checkpoint;
     private final Configuration configuration;
+    private final ReplicationSource source;
+    private final SynchronousNames synchronousNames;
     private final ReplicationSlots slots;
     private final SlotProof slotProof = new SlotProof();
     private final DivergenceCheck divergence;
@@ -152,6 +156,8 @@ public final class PostgresManager implements PostgresControl {
         checkpoint = new PromotionCheckpoint(time, changes);
         target = new TargetTimeline(time);
         configuration = new Configuration(time, memory, callbacks, target, changes, () -> instance);
+        source = new ReplicationSource(configuration, memory, callbacks);
+        synchronousNames = new SynchronousNames(configuration, memory, callbacks);
         readBack = new ServerReadBack(time, configuration::editedFiles);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
@@ -422,13 +428,13 @@ public final class PostgresManager implements PostgresControl {
                 yield configuration.configure(instance, cluster, by);
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
-                OrderResult result = configuration.follow(now, upstream, leading, by);
+                OrderResult result = source.follow(now, upstream, leading, by);
                 yield result instanceof OrderResult.Done && target.needsRestart()
                         ? new OrderResult.NeedsRestart("recovery_target_timeline must change")
                         : result;
             }
             case PostgresOrder.SetSynchronousStandbys(String value) ->
-                    configuration.setSynchronousStandbys(now, value, by);
+                    synchronousNames.set(now, value, by);
             case PostgresOrder.SyncSlots(var plan) -> {
                 boolean logical =
                         plan.wanted().values().stream()

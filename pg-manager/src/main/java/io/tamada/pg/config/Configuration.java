@@ -4,23 +4,19 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.ReplicationMode;
-import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
-import io.tamada.pg.process.Signal;
+import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
-import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerAlarms;
-import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRuntimeState;
-import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.PgVersion;
@@ -30,64 +26,40 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the server configuration and applies it to the running server.
+/// Installs the settings that have passed their trial, for a start and on the running server.
 public final class Configuration implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
-    private static final Duration CONTROL_WAIT = Duration.ofSeconds(5);
-    private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
 
     /// Longer than a trial takes, even if each of its steps times out.
     private static final Duration TRIAL_WAIT = Duration.ofMinutes(2);
 
     private static final String FILES = "configuration files";
-    private static final Duration POLL = Duration.ofMillis(5);
 
-    private final io.tamada.ha.time.TimeSource time;
+    private final TimeSource time;
     private final ServerRuntimeState memory;
     private final Callbacks callbacks;
     private final TargetTimeline target;
-    private final ReentrantLock files = new ReentrantLock();
     private final Supplier<PostgresInstance> current;
     private final Changes changes;
     private final ConfigGate gate;
-    private volatile List<String> recoveryProblems = List.of();
-    private volatile List<Problem> logged = List.of();
-
-    /// What was last written; null before that.
-    private volatile @Nullable Plan written;
-
-    private volatile InstalledFiles installed = InstalledFiles.NONE;
+    final ConfigWriter writer;
 
     /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
 
     private final Reconciler rewrites;
 
-    /// The content of the files.
-    ///
-    /// @param parameters those of the choice, with what the policy has ordered
-    private record Plan(ConfigGate.Choice choice, Parameters parameters) {
-
-        Plan withoutHotStandby() {
-            return new Plan(choice, parameters.withoutHotStandby());
-        }
-    }
-
     /// @param current returns the server with the newest settings
     public Configuration(
-            io.tamada.ha.time.TimeSource time,
+            TimeSource time,
             ServerRuntimeState memory,
             Callbacks callbacks,
             TargetTimeline target,
@@ -96,6 +68,7 @@ public final class Configuration implements AutoCloseable {
         this.changes = changes;
         this.current = current;
         gate = new ConfigGate(time, this::trialEnded);
+        writer = new ConfigWriter(memory, gate);
         rewrites =
                 new Reconciler(
                         time,
@@ -117,13 +90,13 @@ public final class Configuration implements AutoCloseable {
             @Nullable RecoverySettings recovery,
             boolean standby)
             throws IOException, InterruptedException {
-        files.lock();
+        writer.lock.lock();
         try {
             PgVersion version = instance.version();
             ControlFile.Read control =
-                    recovery == null ? null : instance.control.readAll(CONTROL_WAIT);
+                    recovery == null ? null : instance.control.readAll(ConfigWriter.CONTROL_WAIT);
             // In recovery, limits must be at least those of the server that wrote the WAL.
-            Plan plan = plan(instance, role, recovery != null, control);
+            Plan plan = writer.plan(instance, role, recovery != null, control);
             if (recovery != null && !standby && recovery.endsByItself()) {
                 plan = plan.withoutHotStandby();
             }
@@ -134,29 +107,29 @@ public final class Configuration implements AutoCloseable {
             instance.files.writeRecoveryMarks(targeted, standby, version);
             if (recovery == null) {
                 // writeAll removes it only for a server in recovery.
-                removeSyncOverride(instance);
+                writer.removeSyncOverride(instance);
             }
-            writeAll(instance, plan, targeted);
+            writer.writeAll(instance, plan, targeted);
             return recordStart(plan);
         } finally {
-            files.unlock();
+            writer.lock.unlock();
         }
     }
 
     /// Writes only the parameters. Keeps the recovery settings left by a bootstrap script.
     public Parameters writeAsLeft(PostgresInstance instance)
             throws IOException, InterruptedException {
-        files.lock();
+        writer.lock.lock();
         try {
-            Plan plan = plan(instance, MemberRole.REPLICA, true);
+            Plan plan = writer.plan(instance, MemberRole.REPLICA, true);
             if (memory.creation.isBootstrapping()) {
                 // The WAL may require higher limits than the server had at the time of the backup.
                 plan = plan.withoutHotStandby();
             }
-            writeAll(instance, plan, presentRecovery(instance));
+            writer.writeAll(instance, plan, writer.presentRecovery(instance));
             return recordStart(plan);
         } finally {
-            files.unlock();
+            writer.lock.unlock();
         }
     }
 
@@ -238,97 +211,9 @@ public final class Configuration implements AutoCloseable {
         return fallback == null ? null : fallback.reason();
     }
 
-    private void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)
-            throws IOException, InterruptedException {
-        Parameters parameters = plan.parameters();
-        if (recovery != null && !recovery.passfile().isEmpty()) {
-            Pgpass.write(instance.settings.pgpass, recovery.passfile());
-        }
-        if (recovery != null) {
-            removeSyncOverride(instance);
-        }
-        markForReload(
-                instance.files.writeConf(
-                        parameters,
-                        plan.choice().config().customConf(),
-                        recovery,
-                        instance.version()));
-        memory.files.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
-        markForReload(instance.files.writeHba(plan.choice().config().hba(), parameters));
-        markForReload(instance.files.writeIdent(plan.choice().config().ident(), parameters));
-        written = plan;
-        Map<Path, @Nullable List<String>> rules = new HashMap<>();
-        rules.put(instance.files.hba(), plan.choice().config().hba());
-        rules.put(instance.files.ident(), plan.choice().config().ident());
-        rules.values().removeIf(lines -> lines == null || lines.isEmpty());
-        installed =
-                InstalledFiles.of(
-                        Stream.concat(Stream.of(instance.files.conf()), rules.keySet().stream())
-                                .toList());
-    }
-
     /// Returns the files that no longer have what the agent wrote. A bootstrap changes them itself.
     public List<Path> editedFiles() {
-        return memory.creation.isBootstrapping() ? List.of() : installed.edited();
-    }
-
-    /// An override that is in effect on a primary is removed only on the policy's order. The policy
-    /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
-    private void removeSyncOverride(PostgresInstance instance) throws IOException {
-        if (memory.ordered.cluster().replication().isSynchronous()) {
-            markForReload(instance.autoConf.remove(SyncSetting.NAME));
-        }
-    }
-
-    /// Records that a reload is needed. The flag stays set until the server has been signalled.
-    private void markForReload(boolean changed) {
-        if (changed) {
-            memory.files.requestReload();
-        }
-    }
-
-    private Plan plan(PostgresInstance instance, MemberRole role, boolean standby)
-            throws InterruptedException {
-        return plan(
-                instance, role, standby, standby ? instance.control.readAll(CONTROL_WAIT) : null);
-    }
-
-    private Plan plan(
-            PostgresInstance instance,
-            MemberRole role,
-            boolean standby,
-            ControlFile.@Nullable Read control)
-            throws InterruptedException {
-        ClusterSettings cluster = memory.ordered.cluster();
-        ConfigGate.Choice choice = gate.choose(instance, cluster, role);
-        Parameters parameters =
-                new Parameters(choice.config().parameters(), PendingRestart.NONE, List.of())
-                        .under(
-                                new Parameters.Circumstances(
-                                        instance.version(),
-                                        role,
-                                        SyncSetting.wanted(instance, memory, standby),
-                                        memory.ordered.now().feedbackNeeded(),
-                                        control == null ? null : control.values()));
-        recoveryProblems =
-                standby ? RecoverySettings.problems(instance.settings, cluster) : List.of();
-        logNewProblems();
-        return new Plan(choice, StandbySlots.managed(parameters, cluster, instance.version()));
-    }
-
-    private void logNewProblems() {
-        List<Problem> before = logged;
-        logged = settingProblems();
-        logged.stream()
-                .filter(problem -> !before.contains(problem))
-                .forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem.text()));
-    }
-
-    private List<Problem> settingProblems() {
-        return Stream.concat(
-                        gate.problems(memory.role.current()).stream(),
-                        recoveryProblems.stream().map(ConfigGate::corrected))
-                .toList();
+        return memory.creation.isBootstrapping() ? List.of() : writer.editedFiles();
     }
 
     /// Returns the configuration problems, each with its remedy.
@@ -340,7 +225,7 @@ public final class Configuration implements AutoCloseable {
                     ServerAlarms.RESTART_WOULD_FAIL.problem(
                             text, "correct this before the next restart"));
         }
-        all.addAll(settingProblems());
+        all.addAll(writer.settingProblems());
         all.addAll(rewrites.problems());
         return all;
     }
@@ -353,7 +238,7 @@ public final class Configuration implements AutoCloseable {
         return gate.check(
                 candidate,
                 cluster,
-                role(candidate.data.hasRecoverySignal()),
+                writer.role(candidate.data.hasRecoverySignal()),
                 current.get().obstacle());
     }
 
@@ -409,7 +294,7 @@ public final class Configuration implements AutoCloseable {
 
     /// `ALTER SYSTEM RESET` ends a pending restart without the agent.
     private void recheckPending(PostgresInstance instance) {
-        Plan plan = written;
+        Plan plan = writer.written();
         try {
             if (plan != null) {
                 Set<String> pending = differing(instance, plan).reasons().keySet();
@@ -482,7 +367,7 @@ public final class Configuration implements AutoCloseable {
         return isReady(instance) && !memory.creation.isBootstrapping();
     }
 
-    private static boolean isReady(PostgresInstance instance) {
+    static boolean isReady(PostgresInstance instance) {
         Postmaster.Running running = instance.postmaster.find();
         return running != null && instance.status(running.file()).equals("ready");
     }
@@ -501,7 +386,7 @@ public final class Configuration implements AutoCloseable {
         } else if (gate.failure(memory.role.current()) != null && canTakeConfiguration(instance)) {
             checkRestart(instance);
         }
-        logNewProblems();
+        writer.logNewProblems();
         changes.notifyListeners();
     }
 
@@ -512,7 +397,8 @@ public final class Configuration implements AutoCloseable {
         }
         memory.files.rewriteBegins();
         OrderResult result =
-                rewriteRunning(instance, Deadline.after(time, RELOAD_WAIT), notifyCallback);
+                rewriteRunning(
+                        instance, Deadline.after(time, ConfigWriter.RELOAD_WAIT), notifyCallback);
         if (result instanceof OrderResult.Failed(String why)) {
             memory.files.requestRewrite();
             boolean _ =
@@ -534,22 +420,26 @@ public final class Configuration implements AutoCloseable {
     private OrderResult rewriteRunning(
             PostgresInstance instance, Deadline by, boolean notifyCallback)
             throws InterruptedException {
-        files.lockInterruptibly();
+        writer.lock.lockInterruptibly();
         try {
             boolean standby = instance.data.hasRecoverySignal();
-            MemberRole role = role(standby);
-            Plan plan = plan(instance, role, standby);
-            RecoverySettings recovery = standby ? presentRecovery(instance) : null;
-            writeAll(instance, plan, recovery);
+            MemberRole role = writer.role(standby);
+            Plan plan = writer.plan(instance, role, standby);
+            RecoverySettings recovery = standby ? writer.presentRecovery(instance) : null;
+            writer.writeAll(instance, plan, recovery);
             removeHarmlessOverride(instance, plan.parameters());
             if (memory.files.areUnread()) {
-                reload(instance, by);
+                writer.reload(instance, by);
                 if (notifyCallback) {
                     callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
                 }
             }
             PendingRestart pending =
-                    merged(pendingRecovery(instance, recovery), differing(instance, plan));
+                    recovery == null || memory.role.upstream() == null
+                            ? differing(instance, plan)
+                            : merged(
+                                    RunningParameters.pending(instance, recovery),
+                                    differing(instance, plan));
             memory.files.compared(pending);
             gate.lastGood.adopt(instance, pending);
             checkRestart(instance);
@@ -560,7 +450,7 @@ public final class Configuration implements AutoCloseable {
         } catch (SQLException e) {
             return new OrderResult.Failed("could not reload the configuration: " + Sql.problem(e));
         } finally {
-            files.unlock();
+            writer.lock.unlock();
         }
     }
 
@@ -570,163 +460,17 @@ public final class Configuration implements AutoCloseable {
         try {
             if (SyncSetting.inForce(instance)
                     .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
-                removeSyncOverride(instance);
+                writer.removeSyncOverride(instance);
             }
         } catch (SQLException e) {
             // Keep the override, so that the policy sees it once the server responds.
         }
     }
 
-    private MemberRole role(boolean standby) {
-        MemberRole role = memory.role.current();
-        boolean fits =
-                standby
-                        ? role == MemberRole.REPLICA || role == MemberRole.STANDBY_LEADER
-                        : role.isPrimary();
-        return fits ? role : standby ? MemberRole.REPLICA : MemberRole.PRIMARY;
-    }
-
-    /// Returns the changed recovery settings that older versions read only at startup.
-    private PendingRestart pendingRecovery(
-            PostgresInstance instance, @Nullable RecoverySettings recovery) throws SQLException {
-        PgVersion version = instance.data.version();
-        if (recovery == null || memory.role.upstream() == null || version.atLeast(140_000)) {
-            return PendingRestart.NONE;
-        }
-        Map<String, PendingRestart.Change> reasons = new TreeMap<>();
-        String wanted = recovery.parameters().getOrDefault("restore_command", "");
-        String present = inForce(instance, "restore_command");
-        if (!wanted.equals(present)) {
-            reasons.put("restore_command", new PendingRestart.Change(present, wanted));
-        }
-        if (!version.atLeast(130_000) && !follows(instance, recovery)) {
-            // The value may contain a password.
-            reasons.put("primary_conninfo", new PendingRestart.Change("?", "?"));
-        }
-        return new PendingRestart(reasons);
-    }
-
     private static PendingRestart merged(PendingRestart one, PendingRestart other) {
         Map<String, PendingRestart.Change> all = new TreeMap<>(other.reasons());
         all.putAll(one.reasons());
         return new PendingRestart(all);
-    }
-
-    /// Derives the recovery settings from the known upstream. A server started by an earlier agent
-    /// keeps those in its file.
-    private RecoverySettings presentRecovery(PostgresInstance instance)
-            throws InterruptedException {
-        ServerRole.Source source = memory.role.source();
-        if (source != null) {
-            return ofRunningStandby(instance, source.upstream(), source.leading());
-        }
-        Map<String, String> written = new TreeMap<>();
-        RecoverySettings.NAMES.forEach(name -> {
-            String value =
-                    instance.data.version().atLeast(120_000)
-                            ? instance.files.writtenByAnyAgent(name)
-                            : null;
-            if (value != null) {
-                written.put(name, value);
-            }
-        });
-        return new RecoverySettings(written, "");
-    }
-
-    private RecoverySettings ofRunningStandby(
-            PostgresInstance instance, Upstream upstream, boolean leading)
-            throws InterruptedException {
-        return TargetTimeline.asStarted(
-                instance,
-                RecoverySettings.standby(
-                        instance.settings,
-                        memory.ordered.cluster(),
-                        instance.version(),
-                        upstream,
-                        leading));
-    }
-
-    public OrderResult follow(
-            PostgresInstance instance, Upstream upstream, boolean leading, Deadline by)
-            throws InterruptedException {
-        PgVersion version = instance.version();
-        if (!instance.data.hasStandbySignal()) {
-            return new OrderResult.NeedsRestart("the server was not started as a standby");
-        }
-        MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
-        RecoverySettings recovery = ofRunningStandby(instance, upstream, leading);
-        files.lockInterruptibly();
-        try {
-            boolean runs = follows(instance, recovery);
-            if (!runs && !version.atLeast(130_000)) {
-                return new OrderResult.NeedsRestart(
-                        "changing the replication source requires a restart before PostgreSQL 13");
-            }
-            Plan plan = plan(instance, role, true);
-            if (version.atLeast(120_000)) {
-                markForReload(instance.autoConf.setsAny(RecoverySettings.NAMES));
-                instance.files.writeRecoveryMarks(recovery, true, version);
-            }
-            writeAll(instance, plan, recovery);
-            memory.role.follows(new ServerRole.Source(upstream, leading));
-            if (memory.files.areUnread() || !runs) {
-                reload(instance, by);
-                if (!upstream.isNone() && memory.callbacks.role() == role) {
-                    callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
-                }
-            }
-            changeRole(instance, role);
-            return OrderResult.DONE;
-        } catch (IOException e) {
-            return new OrderResult.Failed("could not write the configuration: " + e);
-        } catch (SQLException e) {
-            return Sql.isStarting(e)
-                    ? followWhenStarted(instance, recovery, upstream, leading)
-                    : new OrderResult.Failed(
-                            "could not change the replication source: " + Sql.problem(e));
-        } finally {
-            files.unlock();
-        }
-    }
-
-    private static boolean follows(PostgresInstance instance, RecoverySettings recovery)
-            throws SQLException {
-        for (String name : List.of("primary_conninfo", "primary_slot_name")) {
-            String wanted = recovery.parameters().getOrDefault(name, "");
-            if (!wanted.equals(inForce(instance, name))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static String inForce(PostgresInstance instance, String name) throws SQLException {
-        return instance.data.version().atLeast(120_000)
-                ? String.valueOf(instance.sql.one("SELECT current_setting('" + name + "')"))
-                : instance.files.recoverySetting(name);
-    }
-
-    /// A server that does not accept connections yet still reloads its source settings on SIGHUP.
-    private OrderResult followWhenStarted(
-            PostgresInstance instance,
-            RecoverySettings recovery,
-            Upstream upstream,
-            boolean leading)
-            throws InterruptedException {
-        if (!instance.version().atLeast(130_000)) {
-            return new OrderResult.NeedsRestart(
-                    "changing the replication source requires a restart before PostgreSQL 13");
-        }
-        MemberRole role = leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
-        try {
-            instance.files.writeRecoveryMarks(recovery, true, instance.version());
-            writeAll(instance, plan(instance, role, true), recovery);
-        } catch (IOException e) {
-            return new OrderResult.Failed("could not write the configuration: " + e);
-        }
-        memory.role.follows(new ServerRole.Source(upstream, leading));
-        signalReload(instance);
-        return OrderResult.DONE;
     }
 
     /// Removes the recovery settings of a custom bootstrap method.
@@ -740,98 +484,6 @@ public final class Configuration implements AutoCloseable {
                     e.toString());
         }
         catchUp(instance);
-    }
-
-    public OrderResult setSynchronousStandbys(
-            PostgresInstance instance, String ordered, Deadline by) throws InterruptedException {
-        // Lock before storing the names, or another writer of the files would apply them.
-        files.lockInterruptibly();
-        String before = memory.ordered.now().synchronousNames();
-        try {
-            boolean usersOwn =
-                    memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
-            memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
-            // Clients wait for this before a promotion, and usually there is nothing to write.
-            boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
-            return !isReady(instance) || (unchanged && ordered.equals(synchronousNames(instance)))
-                    ? OrderResult.DONE
-                    : putInForce(instance, ordered, by);
-        } catch (IOException e) {
-            memory.ordered.useSynchronousNames(before);
-            return new OrderResult.Failed("could not write the configuration: " + e);
-        } catch (SQLException e) {
-            return new OrderResult.Failed(
-                    "could not set synchronous_standby_names: " + Sql.problem(e));
-        } finally {
-            files.unlock();
-        }
-    }
-
-    private OrderResult putInForce(PostgresInstance instance, String ordered, Deadline by)
-            throws IOException, SQLException, InterruptedException {
-        boolean standby = instance.data.hasRecoverySignal();
-        MemberRole role = role(standby);
-        Plan plan = plan(instance, role, standby);
-        writeAll(instance, plan, standby ? presentRecovery(instance) : null);
-        removeSyncOverride(instance);
-        String names =
-                plan.parameters()
-                        .values()
-                        .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
-        boolean differs = !names.equals(synchronousNames(instance));
-        // The standby is about to be promoted, and even its first commit must be synchronous.
-        boolean promotes =
-                standby
-                        && memory.ordered.cluster().replication().isSynchronous()
-                        && !ordered.isEmpty();
-        Deadline applied =
-                by.within(promotes || (differs && !standby) ? RELOAD_WAIT : Duration.ZERO);
-        if (differs) {
-            reload(instance, by);
-            callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
-            if (!standby && !names.isEmpty()) {
-                releaseWaiters(instance);
-            }
-            if (!names.equals(synchronousNames(instance))) {
-                return new OrderResult.Failed(
-                        "synchronous_standby_names is overridden by "
-                                + SyncSetting.source(instance));
-            }
-        }
-        return commitsWait(instance, names, applied) || (standby && !promotes)
-                ? OrderResult.DONE
-                : new OrderResult.Failed(
-                        "synchronous_standby_names takes effect after the current checkpoint");
-    }
-
-    private String synchronousNames(PostgresInstance instance) throws SQLException {
-        String names = SyncSetting.inForce(instance);
-        memory.checkpointer.sessionHas(names);
-        return names;
-    }
-
-    /// Waits, up to the deadline, until commits wait for the requested standbys.
-    private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
-            throws SQLException, InterruptedException {
-        Checkpointer checkpointer = memory.checkpointer;
-        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(instance)) {
-            if (by.hasPassed()) {
-                return false;
-            }
-            Thread.sleep(POLL);
-        }
-        return true;
-    }
-
-    /// PostgreSQL rechecks waiting commits when a standby reports, not when the names change. A
-    /// standby that has caught up reports only every ten seconds. A WAL record makes it report
-    /// immediately.
-    private static void releaseWaiters(PostgresInstance instance) {
-        try {
-            instance.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
-        } catch (SQLException e) {
-            // They are released a few seconds later.
-        }
     }
 
     public OrderResult assumeRole(PostgresInstance instance, MemberRole role, Deadline by)
@@ -875,30 +527,6 @@ public final class Configuration implements AutoCloseable {
             callbacks.call(instance.settings, Callbacks.Event.ON_ROLE_CHANGE, role);
         } else if (previous == null) {
             memory.callbacks.reported(role);
-        }
-    }
-
-    /// Reloads the configuration and waits for the reload, up to the deadline. The signal is sent
-    /// even if the server cannot be queried, because the new files may restore the agent's access.
-    private void reload(PostgresInstance instance, Deadline by)
-            throws SQLException, InterruptedException {
-        String query = "SELECT pg_conf_load_time()::text";
-        String before;
-        try {
-            before = instance.sql.one(query);
-        } finally {
-            signalReload(instance);
-        }
-        Deadline seen = by.within(RELOAD_WAIT);
-        while (Objects.equals(before, instance.sql.one(query)) && !seen.hasPassed()) {
-            Thread.sleep(POLL);
-        }
-    }
-
-    private void signalReload(PostgresInstance instance) {
-        memory.files.reloadBegins();
-        if (!instance.postmaster.signal(Signal.HUP)) {
-            memory.files.requestReload();
         }
     }
 

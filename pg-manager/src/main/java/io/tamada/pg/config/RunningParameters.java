@@ -4,10 +4,13 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Values;
 import io.tamada.pg.ControlledParameter;
 import io.tamada.pg.health.SqlProbe;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.PgVersion;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -131,5 +134,42 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                 .max(Map.Entry.comparingByValue())
                 .map(e -> String.format(Locale.ROOT, "%d%s", total / e.getValue(), e.getKey()))
                 .orElse(running.setting());
+    }
+
+    /// Returns the changed recovery settings that older versions read only at startup.
+    static PendingRestart pending(PostgresInstance instance, RecoverySettings recovery)
+            throws SQLException {
+        PgVersion version = instance.data.version();
+        if (version.atLeast(140_000)) {
+            return PendingRestart.NONE;
+        }
+        Map<String, PendingRestart.Change> reasons = new TreeMap<>();
+        String wanted = recovery.parameters().getOrDefault("restore_command", "");
+        String present = inForce(instance, "restore_command");
+        if (!wanted.equals(present)) {
+            reasons.put("restore_command", new PendingRestart.Change(present, wanted));
+        }
+        if (!version.atLeast(130_000) && !follows(instance, recovery)) {
+            // The value may contain a password.
+            reasons.put("primary_conninfo", new PendingRestart.Change("?", "?"));
+        }
+        return new PendingRestart(reasons);
+    }
+
+    static boolean follows(PostgresInstance instance, RecoverySettings recovery)
+            throws SQLException {
+        for (String name : List.of("primary_conninfo", "primary_slot_name")) {
+            String wanted = recovery.parameters().getOrDefault(name, "");
+            if (!wanted.equals(inForce(instance, name))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String inForce(PostgresInstance instance, String name) throws SQLException {
+        return instance.data.version().atLeast(120_000)
+                ? String.valueOf(instance.sql.one("SELECT current_setting('" + name + "')"))
+                : instance.files.recoverySetting(name);
     }
 }

@@ -1,0 +1,126 @@
+package io.tamada.pg.config;
+
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.port.OrderResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.config.ConfigWriter.Plan;
+import io.tamada.pg.server.Callbacks;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.server.ServerRuntimeState;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
+public final class SynchronousNames {
+
+    private final ConfigWriter writer;
+    private final ServerRuntimeState memory;
+    private final Callbacks callbacks;
+
+    public SynchronousNames(
+            Configuration configuration, ServerRuntimeState memory, Callbacks callbacks) {
+        writer = configuration.writer;
+        this.memory = memory;
+        this.callbacks = callbacks;
+    }
+
+    public OrderResult set(PostgresInstance instance, String ordered, Deadline by)
+            throws InterruptedException {
+        // Lock before storing the names, or another writer of the files would apply them.
+        writer.lock.lockInterruptibly();
+        String before = memory.ordered.now().synchronousNames();
+        try {
+            boolean usersOwn =
+                    memory.ordered.cluster().replication() instanceof ReplicationMode.Asynchronous;
+            memory.ordered.useSynchronousNames(usersOwn ? null : ordered);
+            // Clients wait for this before a promotion, and usually there is nothing to write.
+            boolean unchanged = usersOwn && before == null && instance.data.hasRecoverySignal();
+            return !Configuration.isReady(instance)
+                            || (unchanged && ordered.equals(synchronousNames(instance)))
+                    ? OrderResult.DONE
+                    : putInForce(instance, ordered, by);
+        } catch (IOException e) {
+            memory.ordered.useSynchronousNames(before);
+            return new OrderResult.Failed("could not write the configuration: " + e);
+        } catch (SQLException e) {
+            return new OrderResult.Failed(
+                    "could not set synchronous_standby_names: " + Sql.problem(e));
+        } finally {
+            writer.lock.unlock();
+        }
+    }
+
+    private OrderResult putInForce(PostgresInstance instance, String ordered, Deadline by)
+            throws IOException, SQLException, InterruptedException {
+        boolean standby = instance.data.hasRecoverySignal();
+        MemberRole role = writer.role(standby);
+        Plan plan = writer.plan(instance, role, standby);
+        writer.writeAll(instance, plan, standby ? writer.presentRecovery(instance) : null);
+        writer.removeSyncOverride(instance);
+        String names =
+                plan.parameters()
+                        .values()
+                        .getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ordered);
+        boolean differs = !names.equals(synchronousNames(instance));
+        // The standby is about to be promoted, and even its first commit must be synchronous.
+        boolean promotes =
+                standby
+                        && memory.ordered.cluster().replication().isSynchronous()
+                        && !ordered.isEmpty();
+        Deadline applied =
+                by.within(
+                        promotes || (differs && !standby)
+                                ? ConfigWriter.RELOAD_WAIT
+                                : Duration.ZERO);
+        if (differs) {
+            writer.reload(instance, by);
+            callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
+            if (!standby && !names.isEmpty()) {
+                releaseWaiters(instance);
+            }
+            if (!names.equals(synchronousNames(instance))) {
+                return new OrderResult.Failed(
+                        "synchronous_standby_names is overridden by "
+                                + SyncSetting.source(instance));
+            }
+        }
+        return commitsWait(instance, names, applied) || (standby && !promotes)
+                ? OrderResult.DONE
+                : new OrderResult.Failed(
+                        "synchronous_standby_names takes effect after the current checkpoint");
+    }
+
+    private String synchronousNames(PostgresInstance instance) throws SQLException {
+        String names = SyncSetting.inForce(instance);
+        memory.checkpointer.sessionHas(names);
+        return names;
+    }
+
+    /// Waits, up to the deadline, until commits wait for the requested standbys.
+    private boolean commitsWait(PostgresInstance instance, String names, Deadline by)
+            throws SQLException, InterruptedException {
+        Checkpointer checkpointer = memory.checkpointer;
+        while (checkpointer.mayIgnore(names) && !checkpointer.hasCaughtUp(instance)) {
+            if (by.hasPassed()) {
+                return false;
+            }
+            Thread.sleep(ConfigWriter.POLL);
+        }
+        return true;
+    }
+
+    /// PostgreSQL rechecks waiting commits when a standby reports, not when the names change. A
+    /// standby that has caught up reports only every ten seconds. A WAL record makes it report
+    /// immediately.
+    private static void releaseWaiters(PostgresInstance instance) {
+        try {
+            instance.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
+        } catch (SQLException e) {
+            // They are released a few seconds later.
+        }
+    }
+}
