@@ -80,6 +80,33 @@ class KubernetesFaultsTest extends OnApiServer {
     }
 
     @Test
+    void aHeadlessServiceThatCannotBeCreatedIsReportedAndRetried() throws Exception {
+        ApiDouble api = api("127.0.0.1");
+        TestNamespace namespace = namespace("a");
+        ManualTime time = new ManualTime();
+        DistributedConfigStore store =
+                closing(namespace.open("a", TTL, Map.of(), api.environment(), time));
+        api.answers(request ->
+                request.path().endsWith("/services")
+                        ? Reply.of(422, "{\"message\": \"denied by a policy\"}")
+                        : null);
+        assertThat(configure(store, 1, Precondition.absent()).isApplied()).isTrue();
+
+        time.advance(Duration.ofSeconds(15));
+        store.readRecent(soon());
+        assertThat(store.problems())
+                .singleElement()
+                .asString()
+                .contains("kubernetes_routing_differs", "demo-config", "denied by a policy");
+
+        api.answers(_ -> null);
+        time.advance(Duration.ofSeconds(10));
+        store.readRecent(soon());
+        assertThat(store.problems()).isEmpty();
+        assertThat(namespace.object("services", "demo-config")).contains("\"clusterIP\":\"None\"");
+    }
+
+    @Test
     void a_server_that_asks_for_a_pause_gets_it() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);

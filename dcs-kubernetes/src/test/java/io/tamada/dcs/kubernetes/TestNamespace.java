@@ -101,7 +101,7 @@ record TestNamespace(KubernetesServer server, String name, Mode mode, Path accou
         return open(member, ttl, more, environment(), time);
     }
 
-    private DistributedConfigStore open(
+    DistributedConfigStore open(
             @Nullable String member,
             Duration ttl,
             Map<String, Object> more,

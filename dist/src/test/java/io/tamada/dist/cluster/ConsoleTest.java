@@ -186,7 +186,7 @@ class ConsoleTest {
         browser.type(ESCAPE);
     }
 
-    /// Neither the survivors' pages nor the lost host's own page stay green.
+    /// Neither the survivors' pages nor the lost host's own page stay green, until it is removed.
     @Test
     void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
         Member leader = cluster.awaitPrimary();
@@ -203,6 +203,11 @@ class ConsoleTest {
             awaitSummary("warn", "2 of 3 members healthy");
             assertThat(text("#notices"))
                     .contains(leader.name() + ": is missing", "warning · start it");
+            press("Remove " + leader.name());
+            confirm("Remove");
+            signIn(Account.OPERATOR.password());
+            awaitMessage(leader.name() + " was removed");
+            awaitSummary("good", "2 of 2 members healthy");
         } finally {
             Freezer.thaw(agent);
         }
