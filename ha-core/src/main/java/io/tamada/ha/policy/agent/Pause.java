@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// What maintenance mode permits. The agent then keeps the keys in the DCS, the configuration, the
 /// slots and a standby's upstream up to date. It starts, stops or fences PostgreSQL only by the
-/// rules listed here: [HaPolicy] replaces any other such decision with a wait.
+/// rules listed here: `HaPolicy` replaces any other such decision with a wait.
 public final class Pause {
 
     private static final Set<Rule> PERMITTED =
