@@ -1,6 +1,6 @@
 /// Manages the local PostgreSQL server for the HA engine: processes, configuration files,
 /// replication, cloning and rewind.
-// The node module is built later, so the compiler does not know it yet.
+// The node and the simulator are built later, so the compiler does not know them yet.
 @SuppressWarnings("module")
 module io.tamada.pg {
     requires transitive io.tamada.ha;
@@ -17,6 +17,11 @@ module io.tamada.pg {
             io.tamada.node;
     exports io.tamada.pg.upgrade to
             io.tamada.node;
+    // The simulator runs their pure verdicts.
+    exports io.tamada.pg.health to
+            io.tamada.simulator;
+    exports io.tamada.pg.rewind to
+            io.tamada.simulator;
     // The driver loads socket factories by class name; the node's doctor runs PostgreSQL
     // executables.
     exports io.tamada.pg.process to
