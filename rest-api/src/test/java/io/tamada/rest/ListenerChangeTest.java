@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of the listener when its address changes.
@@ -82,6 +85,44 @@ class ListenerChangeTest {
             assertThat(RawHttp.send(server.address(), "POST", "/sigterm", "").status())
                     .isEqualTo(401);
             reload.get();
+        }
+    }
+
+    /// The request and the reload wait for each other, so the reload must interrupt the request.
+    @Test
+    void theRequestThatReplacesItsOwnListenerIsAnswered() throws Exception {
+        CompletableFuture<Thread> reloading = new CompletableFuture<>();
+        CountDownLatch asked = new CountDownLatch(1);
+        HostProgram program =
+                () -> {
+                    asked.countDown();
+                    Thread reload = reloading.join();
+                    try {
+                        reload.join();
+                    } catch (InterruptedException _) {
+                        Eventually.await(
+                                "the reload has ended, or waits for the response",
+                                () ->
+                                        !reload.isAlive()
+                                                || reload.getState() == Thread.State.TIMED_WAITING);
+                    }
+                };
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                RestServer server =
+                        RestServer.start(on("127.0.0.1:" + port, Map.of()), node, program)) {
+            FutureTask<@Nullable Void> reload =
+                    new FutureTask<>(() -> {
+                        server.reload(on("*:" + port, Map.of()));
+                        return null;
+                    });
+            Future<RawHttp.Answer> answer =
+                    threads.submit(() -> RawHttp.send(server.address(), "POST", "/reload", ""));
+            asked.await();
+            reloading.complete(Thread.ofPlatform().start(reload));
+
+            assertThat(answer.get().status()).isEqualTo(202);
+            reload.get();
+            answers(server);
         }
     }
 }

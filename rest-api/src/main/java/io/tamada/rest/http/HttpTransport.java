@@ -49,6 +49,10 @@ public final class HttpTransport implements AutoCloseable {
     private static final int RESPONSES_BYTES = 4 << 20;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
+
+    /// How long an interrupted request may take to send its response.
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
+
     private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
 
     private final ServerSocket server;
@@ -208,7 +212,8 @@ public final class HttpTransport implements AutoCloseable {
         return !closing && (tls == null || keepAliveLimiter.admits(client));
     }
 
-    /// Stops accepting, waits briefly for requests in progress, and closes all connections.
+    /// Stops accepting, and closes all connections. A request that does not end soon is
+    /// interrupted, and can still respond.
     @Override
     public void close() {
         closing = true;
@@ -218,7 +223,11 @@ public final class HttpTransport implements AutoCloseable {
             boolean _ = acceptor.join(STOP_MAX);
             connections.forEach(HttpConnection::closeIfIdle);
             threads.shutdown();
-            boolean _ = threads.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            if (!threads.awaitTermination(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                threads.shutdownNow();
+                boolean _ =
+                        threads.awaitTermination(RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "could not close the REST API socket: {0}", e);
         } catch (InterruptedException _) {
