@@ -18,6 +18,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +178,15 @@ class RaftFaultsTest {
     void aMemberWhoseLogIsDamagedGetsTheOthersDataOnceTheyHaveAMajority() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "a");
-            write(group.store(0), "b");
+            write(group.store(0), "b", "the last entry");
+            // A write is acknowledged by a majority, which need not include this member.
+            Path segment = firstSegment(group.settings(2));
+            Eventually.await(
+                    "it has both entries",
+                    () ->
+                            Files.exists(segment)
+                                    && Files.readString(segment, StandardCharsets.ISO_8859_1)
+                                            .contains("the last entry"));
             for (int i = 0; i < 3; i++) {
                 group.stop(i);
             }
@@ -211,9 +220,13 @@ class RaftFaultsTest {
         }
     }
 
+    private static Path firstSegment(RaftSettings settings) {
+        return folder(settings).resolve("log").resolve("00000000000000000001.log");
+    }
+
     /// Changes a byte of the first entry, which others follow.
     private static void damageLog(RaftSettings settings) throws IOException {
-        Path segment = folder(settings).resolve("log").resolve("00000000000000000001.log");
+        Path segment = firstSegment(settings);
         byte[] bytes = Files.readAllBytes(segment);
         bytes[40] ^= 1;
         Files.write(segment, bytes);
