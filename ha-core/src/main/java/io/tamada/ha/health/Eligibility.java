@@ -103,6 +103,7 @@ public record Eligibility(
     private @Nullable String check(Reason reason, MemberName name, Answered a) {
         int on = a.timeline() == null ? 0 : a.timeline().value();
         long lag = position.minus(a.position());
+        String limit = lagMax > 0 ? ", which exceeds maximum_lag_on_failover" : "";
         // Only a primary maintains the history in the DCS, so it is outdated in a standby cluster.
         boolean history = !settings.isStandbyCluster();
         return switch (reason) {
@@ -114,13 +115,7 @@ public record Eligibility(
                             ? "is not a synchronous standby, so it may lack committed transactions"
                             : null;
             case NO_WAL -> receivesWal(view.member(name)) ? null : "receives no WAL";
-            case LAG ->
-                    lag > lagMax
-                            ? "is "
-                                    + lag
-                                    + " bytes behind the leader"
-                                    + (lagMax > 0 ? ", which exceeds maximum_lag_on_failover" : "")
-                            : null;
+            case LAG -> lag > lagMax ? "is " + lag + " bytes behind the leader" + limit : null;
             case OTHER_PROMOTION ->
                     lineage.conflictsWith(a.lineage())
                             ? "has the same timeline number from another promotion"

@@ -110,17 +110,11 @@ public record ClusterSettings(
                 return fallback;
             }
             if (read.isEmpty() || read.getAsLong() < min || read.getAsLong() > max) {
+                String range =
+                        "at least " + min + (max == Long.MAX_VALUE ? "" : " and at most " + max);
                 problems.add(
-                        key
-                                + ": "
-                                + raw
-                                + " is not "
-                                + form
-                                + " of at least "
-                                + min
-                                + (max == Long.MAX_VALUE ? "" : " and at most " + max)
-                                + ": using "
-                                + fallback);
+                        "%s: %s is not %s of %s: using %s"
+                                .formatted(key, raw, form, range, fallback));
                 return fallback;
             }
             return read.getAsLong();
@@ -139,14 +133,9 @@ public record ClusterSettings(
         Duration seconds(long fallback, String... names) {
             for (String name : names) {
                 if (document.at(name) != null) {
+                    OptionalLong read = Values.seconds(document.at(name));
                     return Duration.ofSeconds(
-                            checked(
-                                    name,
-                                    Values.seconds(document.at(name)),
-                                    fallback,
-                                    0,
-                                    MOST,
-                                    "a time in seconds"));
+                            checked(name, read, fallback, 0, MOST, "a time in seconds"));
                 }
             }
             return Duration.ofSeconds(fallback);

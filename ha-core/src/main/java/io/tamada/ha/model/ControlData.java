@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The output of `pg_controldata` for a data directory.
@@ -57,12 +58,7 @@ public record ControlData(
         }
 
         public static State of(String text) {
-            for (State state : values()) {
-                if (state.text.equals(text)) {
-                    return state;
-                }
-            }
-            return UNKNOWN;
+            return Stream.of(values()).filter(s -> s.text.equals(text)).findFirst().orElse(UNKNOWN);
         }
 
         /// Whether the last server on this data was a primary, regardless of how it stopped.

@@ -20,12 +20,11 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
     public HaTimings {
         if (loopWait.plus(retryTimeout.multipliedBy(2)).compareTo(ttl) > 0) {
             throw new IllegalArgumentException(
-                    "timings: loop_wait + 2 * retry_timeout must not exceed ttl, but "
-                            + loopWait.toSeconds()
-                            + " + 2 * "
-                            + retryTimeout.toSeconds()
-                            + " > "
-                            + ttl.toSeconds());
+                    "timings: loop_wait + 2 * retry_timeout must not exceed ttl, but %s + 2 * %s > %s"
+                            .formatted(
+                                    loopWait.toSeconds(),
+                                    retryTimeout.toSeconds(),
+                                    ttl.toSeconds()));
         }
     }
 
@@ -41,26 +40,14 @@ public record HaTimings(Duration ttl, Duration loopWait, Duration retryTimeout) 
         long retry = raised("retry_timeout", retryTimeout, t < 20 ? 1 : 3, notes);
         if (1 + 2 * retry > t) {
             notes.add(
-                    "loop_wait="
-                            + wait
-                            + " and retry_timeout="
-                            + retry
-                            + " don't fit into ttl="
-                            + t
-                            + ": using 1 and "
-                            + (t - 1) / 2);
+                    "loop_wait=%s and retry_timeout=%s don't fit into ttl=%s: using 1 and %s"
+                            .formatted(wait, retry, t, (t - 1) / 2));
             wait = 1;
             retry = (t - 1) / 2;
         } else if (wait + 2 * retry > t) {
             notes.add(
-                    "loop_wait="
-                            + wait
-                            + " doesn't fit into ttl="
-                            + t
-                            + " with retry_timeout="
-                            + retry
-                            + ": using "
-                            + (t - 2 * retry));
+                    "loop_wait=%s doesn't fit into ttl=%s with retry_timeout=%s: using %s"
+                            .formatted(wait, t, retry, t - 2 * retry));
             wait = t - 2 * retry;
         }
         return new Adjusted(

@@ -2,6 +2,7 @@ package io.tamada.ha.model;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The published role of a member.
 public enum MemberRole {
@@ -19,15 +20,8 @@ public enum MemberRole {
 
     /// Parses a role. Accepts `master`, which older members publish instead of `primary`.
     public static Optional<MemberRole> of(String text) {
-        if (text.equals("master")) {
-            return Optional.of(PRIMARY);
-        }
-        for (MemberRole role : values()) {
-            if (role.text().equals(text)) {
-                return Optional.of(role);
-            }
-        }
-        return Optional.empty();
+        String current = text.equals("master") ? "primary" : text;
+        return Stream.of(values()).filter(role -> role.text().equals(current)).findFirst();
     }
 
     /// Whether the server accepts writes or is being promoted.

@@ -20,11 +20,8 @@ public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> stand
         standbys = Collections.unmodifiableSortedSet(new TreeSet<>(standbys));
         if (quorum < 0 || (quorum > 0 && quorum >= standbys.size())) {
             throw new IllegalArgumentException(
-                    "sync: quorum "
-                            + quorum
-                            + " cannot be reached with "
-                            + standbys.size()
-                            + " voters");
+                    "sync: quorum %s cannot be reached with %s voters"
+                            .formatted(quorum, standbys.size()));
         }
         if (leader == null && !standbys.isEmpty()) {
             throw new IllegalArgumentException("sync: standbys " + standbys + " without a leader");

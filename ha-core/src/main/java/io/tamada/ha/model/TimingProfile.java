@@ -2,6 +2,7 @@ package io.tamada.ha.model;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A named set of defaults for `ttl`, `loop_wait` and `retry_timeout`.
 public enum TimingProfile {
@@ -24,12 +25,7 @@ public enum TimingProfile {
 
     /// Returns the profile with this name, case-insensitive; empty if there is none.
     public static Optional<TimingProfile> named(String word) {
-        for (TimingProfile profile : values()) {
-            if (profile.word().equals(word.toLowerCase(Locale.ROOT))) {
-                return Optional.of(profile);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values()).filter(p -> p.word().equalsIgnoreCase(word)).findFirst();
     }
 
     /// Returns the name used in the configuration.

@@ -103,8 +103,6 @@ public sealed interface Decision {
 
     /// Returns the names of the peers.
     static Set<MemberName> namesOf(Set<Peer> peers) {
-        return peers.stream()
-                .map(Peer::name)
-                .collect(java.util.stream.Collectors.toUnmodifiableSet());
+        return Set.copyOf(peers.stream().map(Peer::name).toList());
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
@@ -12,6 +13,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.agent.Pause;
@@ -20,9 +22,9 @@ import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.standby.Upstreams;
+import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,6 +87,10 @@ public final class DecisionContext {
         return seen.settings().timings().ttl();
     }
 
+    public Duration retryTimeout() {
+        return seen.settings().timings().retryTimeout();
+    }
+
     public Duration loopWait() {
         return seen.settings().timings().loopWait();
     }
@@ -99,6 +105,11 @@ public final class DecisionContext {
         return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
     }
 
+    /// Whether the cluster has had no leader for this long.
+    public boolean raceLasts(Duration atLeast) {
+        return hasLasted(memory.election.sinceNanos(), atLeast);
+    }
+
     /// Returns since when a condition has held, given the last result; null if it does not hold.
     public @Nullable Long since(@Nullable Long before, boolean holds) {
         return holds ? Objects.requireNonNullElse(before, seen.now()) : null;
@@ -109,10 +120,38 @@ public final class DecisionContext {
         because.add(sentence);
     }
 
+    /// The same for a rule that ends without a decision.
+    public @Nullable Decision pass(String reason) {
+        because(reason);
+        return null;
+    }
+
     /// The same for a reason that is logged as a warning.
     public void warn(String sentence) {
         because(sentence);
         warnings.add(sentence);
+    }
+
+    /// Rules that may have a decision.
+    @FunctionalInterface
+    public interface Consideration {
+        @Nullable Decision decide();
+    }
+
+    /// Evaluates the rules in order until one decides; null if none does.
+    public @Nullable Decision firstIfAny(Consideration... rules) {
+        for (Consideration rule : rules) {
+            Decision decision = rule.decide();
+            if (decision != null) {
+                return decision;
+            }
+        }
+        return null;
+    }
+
+    /// The same if the last of them always decides.
+    public Decision first(Consideration... rules) {
+        return Objects.requireNonNull(firstIfAny(rules), "no rule produced a decision");
     }
 
     public Decision hold(Rule rule, Object... details) {
@@ -127,12 +166,31 @@ public final class DecisionContext {
         return said(new Decision.Begin(rule, task, null), details);
     }
 
+    public Decision startStandby(Rule rule, Upstream from, boolean leads, Object... details) {
+        return begin(rule, new PostgresTask.StartStandby(from, leads, startTimeout()), details);
+    }
+
     public Decision operate(Rule rule, PostgresOrder order, Object... details) {
         return said(new Decision.Operate(rule, order), details);
     }
 
     public Decision write(Rule rule, DcsEntry entry, Precondition when, Object... details) {
         return coordinate(rule, new CoordinationStep.Write(entry, when), details);
+    }
+
+    /// Writes a key whatever its revision is.
+    public Decision overwrite(Rule rule, DcsEntry entry, Object... details) {
+        return write(rule, entry, Precondition.whatever(), details);
+    }
+
+    /// Replaces the `/sync` key of this view.
+    public Decision writeSync(Rule rule, ClusterView view, SyncState state, Object... details) {
+        return write(
+                rule, new DcsEntry.Sync(state), Precondition.at(view.sync().revision()), details);
+    }
+
+    public Decision delete(Rule rule, DcsKey key, Precondition when, Object... details) {
+        return coordinate(rule, new CoordinationStep.Delete(key, when), details);
     }
 
     public Decision coordinate(Rule rule, CoordinationStep step, Object... details) {
@@ -168,6 +226,11 @@ public final class DecisionContext {
         return !seen.evidence().has(rule);
     }
 
+    /// Whether the lease is held, and this rule has not tried to release it in this HA cycle.
+    public boolean mayRelease(Rule rule) {
+        return seen.lease() != null && notYet(rule);
+    }
+
     /// Whether the rule fired in this HA cycle and the DCS applied its write.
     public boolean applied(Rule rule) {
         return seen.evidence().outcomes().get(rule)
@@ -178,6 +241,11 @@ public final class DecisionContext {
     public boolean granted(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfLease(LeaseResult.Granted _);
+    }
+
+    /// Returns why the order of this rule failed in this HA cycle; null if it did not.
+    public @Nullable String failure(Rule rule) {
+        return outcome(rule) instanceof Outcome.OfOrder(OrderResult.Failed f) ? f.problem() : null;
     }
 
     public @Nullable Outcome outcome(Rule rule) {
@@ -208,14 +276,6 @@ public final class DecisionContext {
     /// Returns how long this member may still accept writes; negative if it may not.
     public Duration entitledFor() {
         return authority().remainingAt(seen.now());
-    }
-
-    /// Returns why a reinitialization has just failed; null if none has.
-    public @Nullable String copyFailedNow() {
-        return seen.task() instanceof TaskView.Ended(PostgresTask.Reinitialize _, var result)
-                        && result instanceof TaskResult.Failed(String problem, _)
-                ? problem
-                : null;
     }
 
     /// Returns the shutdown checkpoint; null unless the server was, or is being, shut down cleanly.

@@ -1,9 +1,10 @@
 package io.tamada.ha.policy;
 
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ScheduledRestart;
+import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.agent.LeavingRules;
 import io.tamada.ha.policy.agent.Pause;
@@ -34,18 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// [Rule].
 public final class HaPolicy {
 
-    private final LeavingRules leaving = new LeavingRules();
-    private final OutageRules outage = new OutageRules();
-    private final TaskRules tasks = new TaskRules();
-    private final BootstrapRules bootstrap = new BootstrapRules();
-    private final IdentityRules identity = new IdentityRules();
-    private final RecoveryRules recovery = new RecoveryRules();
-    private final LeaderRules leader = new LeaderRules();
-    private final FollowerRules follower = new FollowerRules();
-    private final ElectionRules election = new ElectionRules();
-    private final RequestRules requests = new RequestRules();
-    private final LeaseRules lease = new LeaseRules();
-
     /// Creates the policy. It has no settings; all input is in the observation.
     public HaPolicy() {
         // Stateless.
@@ -72,82 +61,65 @@ public final class HaPolicy {
         return d.step(shortened(d, hold));
     }
 
-    private Decision decide(DecisionContext d, Situation situation) {
+    private static Decision decide(DecisionContext d, Situation situation) {
         Decision duplicate = DuplicateName.decide(d);
         if (duplicate != null) {
             return duplicate;
         }
-
+        LocalPostgres postgres = d.seen.postgres();
         return switch (situation) {
-            case Situation.Leaving s -> leaving.decide(d, s);
-            case Situation.StoreSilent s -> outage.decide(d, s);
-            case Situation.Busy s ->
-                    first(() -> lease.decide(d, s.view()), () -> tasks.decide(d, s));
-            case Situation.Bootstrapping s -> bootstrap.proceed(d, s);
-            case Situation.NoData s ->
-                    first(
-                            () -> lease.decide(d, s.view()),
-                            () -> d.seen.postgres().isUp() ? null : CommonRules.configure(d),
-                            () -> requests.decide(d, s.view()),
-                            () -> InterruptedWorkRules.decide(d, s.view()),
-                            () -> bootstrap.decide(d, s));
-            case Situation.Down s ->
-                    first(
-                            () -> lease.decide(d, s.view()),
+            case Situation.Leaving(var view) -> new LeavingRules(d, view).decide();
+            case Situation.StoreSilent(String problem) -> new OutageRules(d, problem).decide();
+            case Situation.Busy(var view, var task, var elapsed) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
+                            new TaskRules(d, view, task, elapsed)::decide);
+            case Situation.Bootstrapping(var view) -> new BootstrapRules(d, view).proceed();
+            case Situation.NoData(var view, String problem) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
+                            () -> postgres.isUp() ? null : CommonRules.configure(d),
+                            new RequestRules(d, view)::decide,
+                            () -> InterruptedWorkRules.decide(d, view),
+                            () -> new BootstrapRules(d, view).decide(problem));
+            case Situation.Down(var view, var stopped) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
                             () -> CommonRules.configure(d),
-                            () -> requests.decide(d, s.view()),
-                            () -> InterruptedWorkRules.decide(d, s.view()),
-                            () -> identity.decide(d, s.view()),
-                            () -> LeaseVerification.decide(d, s.view()),
-                            () -> recovery.decide(d, s));
-            case Situation.Leading s ->
-                    first(
-                            () -> lease.decide(d, s.view()),
-                            () -> identity.decide(d, s.view()),
-                            () -> LeaseVerification.decide(d, s.view()),
-                            () -> ConnectionRules.decide(d, s.view()),
+                            new RequestRules(d, view)::decide,
+                            () -> InterruptedWorkRules.decide(d, view),
+                            new IdentityRules(d, view)::decide,
+                            new LeaseVerification(d, view)::decide,
+                            new RecoveryRules(d, view, stopped)::decide);
+            case Situation.Leading(var view, var lease) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
+                            new IdentityRules(d, view)::decide,
+                            new LeaseVerification(d, view)::decide,
+                            () -> ConnectionRules.decide(d, view),
                             () -> Waits.completeShutdown(d),
-                            () -> leader.decide(d, s),
-                            () -> requests.decide(d, s.view()),
-                            () -> leader.routine(d, s));
-            case Situation.Following s ->
-                    first(
-                            () -> lease.decide(d, s.view()),
-                            () -> identity.decide(d, s.view()),
-                            () -> follower.fence(d, s),
-                            () -> requests.decide(d, s.view()),
-                            () -> ConnectionRules.decide(d, s.view()),
+                            new LeaderRules(d, view, lease)::decide,
+                            new RequestRules(d, view)::decide,
+                            new LeaderRules(d, view, lease)::routine);
+            case Situation.Following(var view, var leader) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
+                            new IdentityRules(d, view)::decide,
+                            new FollowerRules(d, view, leader)::fence,
+                            new RequestRules(d, view)::decide,
+                            () -> ConnectionRules.decide(d, view),
                             () -> Waits.completeShutdown(d),
-                            () -> follower.follow(d, s),
-                            () -> follower.routine(d, s));
-            case Situation.Leaderless s ->
-                    first(
-                            () -> lease.decide(d, s.view()),
-                            () -> identity.decide(d, s.view()),
-                            () -> requests.decide(d, s.view()),
-                            () -> ConnectionRules.decide(d, s.view()),
-                            () ->
-                                    d.seen.postgres().mayAcceptWrites()
-                                            ? null
-                                            : Waits.completeShutdown(d),
-                            () -> election.decide(d, s));
+                            new FollowerRules(d, view, leader)::follow,
+                            new FollowerRules(d, view, leader)::routine);
+            case Situation.Leaderless(var view) ->
+                    d.first(
+                            new LeaseRules(d, view)::decide,
+                            new IdentityRules(d, view)::decide,
+                            new RequestRules(d, view)::decide,
+                            () -> ConnectionRules.decide(d, view),
+                            () -> postgres.mayAcceptWrites() ? null : Waits.completeShutdown(d),
+                            new ElectionRules(d, view)::decide);
         };
-    }
-
-    /// Returns the first non-null decision. The last consideration must always return one.
-    private static Decision first(Consideration... considerations) {
-        for (Consideration consideration : considerations) {
-            Decision decision = consideration.decide();
-            if (decision != null) {
-                return decision;
-            }
-        }
-        throw new IllegalStateException("no rule produced a decision");
-    }
-
-    @FunctionalInterface
-    private interface Consideration {
-        @Nullable Decision decide();
     }
 
     /// Shortens a wait so that the member can act before its lease or failsafe consent expires, and
@@ -176,11 +148,9 @@ public final class HaPolicy {
         ScheduledRestart restart = d.memory.requests.scheduledRestart();
         Instant first = restart == null ? null : restart.at();
         if (d.seen.lease() != null
-                && d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)
-                && view.failover() != null
-                && view.failover().value()
-                        instanceof
-                        FailoverRequest.Switchover(_, _, FailoverRequest.Schedule(_, Instant at), _)
+                && d.seen.viewOrEmpty().failover()
+                        instanceof Versioned(FailoverRequest.Switchover request, _)
+                && request.scheduledAt() instanceof FailoverRequest.Schedule(_, Instant at)
                 && at != null
                 && (first == null || at.isBefore(first))) {
             first = at;

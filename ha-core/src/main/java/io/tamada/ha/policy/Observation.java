@@ -3,6 +3,7 @@ package io.tamada.ha.policy;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
@@ -10,6 +11,8 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -112,5 +115,32 @@ public record Observation(
                 memory,
                 now,
                 wall);
+    }
+
+    /// Returns the state of the DCS; null if it is unreachable.
+    public @Nullable ClusterView view() {
+        return store instanceof StoreAnswer.Seen(ClusterView view) ? view : null;
+    }
+
+    /// Returns the state of the DCS; no keys if it is unreachable.
+    public ClusterView viewOrEmpty() {
+        return Objects.requireNonNullElse(view(), ClusterView.EMPTY);
+    }
+
+    /// Returns the failsafe consent that this member has given, unless it has expired.
+    public @Nullable FailsafePromise bindingPromise() {
+        return ping != null && ping.untilNanos() - now > 0 ? ping : null;
+    }
+
+    public boolean runs(Class<? extends PostgresTask> kind) {
+        return task instanceof TaskView.Running running && kind.isInstance(running.task());
+    }
+
+    /// Returns why a task of this kind has just failed; null if none has.
+    public @Nullable String failureOf(Class<? extends PostgresTask> kind) {
+        return task instanceof TaskView.Ended(var ended, TaskResult.Failed failed)
+                        && kind.isInstance(ended)
+                ? failed.problem()
+                : null;
     }
 }

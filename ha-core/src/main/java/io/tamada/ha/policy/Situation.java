@@ -48,7 +48,7 @@ public sealed interface Situation {
 
     /// Classifies an observation.
     static Situation of(Observation seen) {
-        ClusterView view = seen.store() instanceof StoreAnswer.Seen(ClusterView v) ? v : null;
+        ClusterView view = seen.view();
         if (seen.leaving()) {
             return new Leaving(view);
         }
@@ -90,10 +90,8 @@ public sealed interface Situation {
     /// A primary that has this member's failsafe consent remains the leader until that consent
     /// expires.
     private static Situation promised(Observation seen, ClusterView view) {
-        FailsafePromise promise = seen.ping();
-        if (promise != null && promise.untilNanos() - seen.now() > 0) {
-            return new Following(
-                    FailsafeView.withRequest(view, promise.ping()), promise.ping().name());
+        if (seen.bindingPromise() instanceof FailsafePromise(var ping, _, _)) {
+            return new Following(FailsafeView.withRequest(view, ping), ping.name());
         }
         return new Leaderless(view);
     }

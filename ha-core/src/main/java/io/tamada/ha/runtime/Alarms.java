@@ -85,10 +85,9 @@ final class Alarms {
         List<Alarm> alarms = new ArrayList<>();
         for (Problem problem : all) {
             Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
-            alarms.add(
-                    problem.since(
-                            since.computeIfAbsent(
-                                    problem.code(), code -> before.getOrDefault(code, now))));
+            Instant began = before.getOrDefault(problem.code(), now);
+            since.put(problem.code(), began);
+            alarms.add(problem.since(began));
         }
         String text = text(alarms);
         if (text != null) {

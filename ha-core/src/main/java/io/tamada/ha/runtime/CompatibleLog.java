@@ -3,7 +3,6 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.StoreAnswer;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 
@@ -22,29 +21,21 @@ final class CompatibleLog {
     }
 
     void write(Observation seen, Rule rule) {
-        ClusterView view =
-                seen.store() instanceof StoreAnswer.Seen(ClusterView read)
-                        ? read
-                        : ClusterView.EMPTY;
-        if (seen.store() instanceof StoreAnswer.Silent) {
+        ClusterView view = seen.viewOrEmpty();
+        if (seen.view() == null) {
             log.log(Level.ERROR, "Error communicating with DCS");
         }
+        String me = seen.me().name().value();
         switch (rule) {
             case DUPLICATE_NAME ->
                     critical.log(
                             Level.ERROR,
-                            "Can't start; there is already a node named '"
-                                    + seen.me().name()
-                                    + "' running");
+                            "Can't start; there is already a node named '" + me + "' running");
             case FOREIGN_DATA ->
                     critical.log(
                             Level.ERROR,
-                            "system ID mismatch, node "
-                                    + seen.me().name()
-                                    + " belongs to a different cluster: "
-                                    + view.systemId()
-                                    + " != "
-                                    + seen.postgres().systemId());
+                            "system ID mismatch, node %s belongs to a different cluster: %s != %s"
+                                    .formatted(me, view.systemId(), seen.postgres().systemId()));
             case PRIMARY_FIRST ->
                     log.log(
                             Level.ERROR,

@@ -7,7 +7,7 @@ import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -21,6 +21,7 @@ import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes one decision and reports its outcome.
 final class DecisionExecutor {
+    private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
     private static final Duration FENCE = Duration.ofSeconds(5);
 
@@ -59,61 +61,41 @@ final class DecisionExecutor {
     /// @return the evidence for the next round of this HA cycle
     Evidence execute(Decision decision, Observation seen) throws InterruptedException {
         Evidence evidence = seen.evidence();
-        Outcome outcome =
-                switch (decision) {
-                    case Decision.AskPeers ask -> {
-                        evidence =
-                                evidence.withPeers(context.peers().ask(ask.peers(), peers(seen)));
-                        yield Outcome.NONE;
-                    }
-                    case Decision.AskConsent ask -> {
-                        evidence = evidence.withConsents(consents(ask, seen));
-                        yield Outcome.NONE;
-                    }
-                    case Decision.AskVotes ask -> {
-                        evidence = evidence.withConsents(votes(ask, seen));
-                        yield Outcome.NONE;
-                    }
-                    case Decision.Compare(_, Upstream source) -> {
-                        evidence =
-                                evidence.withDivergence(
-                                        source,
-                                        context.postgres().divergenceFrom(source, peers(seen)));
-                        yield Outcome.NONE;
-                    }
-                    case Decision.Coordinate(_, CoordinationStep step) -> coordinate(step, seen);
-                    case Decision.Operate(_, var order) -> {
-                        observer.postgresChanged();
-                        yield new Outcome.OfOrder(context.postgres().apply(order, deadline(seen)));
-                    }
-                    case Decision.Begin begin -> begin(begin);
-                    case Decision.Cancel _ -> {
-                        tasks.cancel();
-                        yield Outcome.NONE;
-                    }
-                    case Decision.Fence _ -> fence();
-                    case Decision.Guard(_, boolean on) -> new Outcome.OfGuard(guard(on, seen));
-                    case Decision.Answer(_, long id, var answer) -> {
-                        requests.answer(id, answer);
-                        yield Outcome.NONE;
-                    }
-                    case Decision.Hold _, Decision.Exit _ ->
-                            throw new IllegalStateException(
-                                    "this decision must be handled by the HA loop: " + decision);
-                };
+        Outcome outcome = Outcome.NONE;
+        switch (decision) {
+            case Decision.AskPeers(_, var asked) ->
+                    evidence = evidence.withPeers(context.peers().ask(asked, peers(seen)));
+            case Decision.AskConsent ask -> evidence = evidence.withConsents(consents(ask, seen));
+            case Decision.AskVotes ask -> evidence = evidence.withConsents(votes(ask, seen));
+            case Decision.Compare(_, Upstream source) -> {
+                Divergence found = context.postgres().divergenceFrom(source, peers(seen));
+                evidence = evidence.withDivergence(source, found);
+            }
+            case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
+            case Decision.Operate(_, var order) -> {
+                observer.postgresChanged();
+                outcome = new Outcome.OfOrder(context.postgres().apply(order, deadline(seen)));
+            }
+            case Decision.Begin begin -> begin(begin);
+            case Decision.Cancel _ -> tasks.cancel();
+            case Decision.Fence _ -> outcome = fence();
+            case Decision.Guard(_, boolean on) -> outcome = new Outcome.OfGuard(guard(on, seen));
+            case Decision.Answer(_, long id, var answer) -> requests.answer(id, answer);
+            case Decision.Hold _, Decision.Exit _ ->
+                    throw new IllegalStateException("the HA loop must handle " + decision);
+        }
         return evidence.with(decision.rule(), outcome);
     }
 
     // ---- PostgreSQL
 
-    private Outcome begin(Decision.Begin begin) {
+    private void begin(Decision.Begin begin) {
         observer.postgresChanged();
         tasks.begin(begin.task());
         Long request = begin.request();
         if (request != null) {
             requests.begun(request);
         }
-        return Outcome.NONE;
     }
 
     private Outcome fence() throws InterruptedException {
@@ -134,10 +116,9 @@ final class DecisionExecutor {
         boolean wasUnfenced = unfenced;
         unfenced = allowed && !context.watchdog().isFencing();
         if (unfenced && !wasUnfenced) {
-            System.getLogger("io.tamada.ha")
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "This member leads without fencing: it has neither a lease guard nor a watchdog. If the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)");
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "This member leads without fencing: it has neither a lease guard nor a watchdog. If the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)");
         }
         return allowed;
     }
@@ -157,7 +138,7 @@ final class DecisionExecutor {
                 yield Outcome.NONE;
             }
             case CoordinationStep.Write(DcsEntry entry, Precondition when) ->
-                    new Outcome.OfWrite(answered(write(entry, when, seen)));
+                    new Outcome.OfWrite(answered(write(entry, when, deadline(seen))));
             case CoordinationStep.Delete(DcsKey key, Precondition when) -> {
                 WriteResult result = context.store().delete(key, when, deadline(seen));
                 if (result.isApplied()) {
@@ -206,25 +187,24 @@ final class DecisionExecutor {
     private WriteResult release(@Nullable Lsn position, Observation seen)
             throws InterruptedException {
         Deadline by = deadline(seen);
-        if (position != null && seen.store() instanceof StoreAnswer.Seen(var view)) {
-            ClusterStatus status = view.status().withOptime(position);
-            WriteResult written =
-                    context.store().write(new DcsEntry.Status(status), Precondition.whatever(), by);
-            if (written.isApplied()) {
-                observer.updateView(v -> ViewUpdate.positioned(v, position));
-            }
+        if (position != null && seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
+            var _ =
+                    write(
+                            new DcsEntry.Status(view.status().withOptime(position)),
+                            Precondition.whatever(),
+                            by);
         }
         WriteResult result = context.keeper().release(by);
         if (result.isApplied()) {
             voteState.withdrawCandidacy();
-            observer.updateView(ViewUpdate::released);
+            observer.updateView(view -> ViewUpdate.deleted(view, DcsKey.LEADER));
         }
         return result;
     }
 
-    private WriteResult write(DcsEntry entry, Precondition when, Observation seen)
+    private WriteResult write(DcsEntry entry, Precondition when, Deadline by)
             throws InterruptedException {
-        WriteResult result = context.store().write(entry, when, deadline(seen));
+        WriteResult result = context.store().write(entry, when, by);
         if (result instanceof WriteResult.Applied(Revision revision)) {
             observer.updateView(view -> ViewUpdate.written(view, entry, revision));
         }
@@ -262,12 +242,12 @@ final class DecisionExecutor {
         Map<String, Lsn> slots = new HashMap<>();
         LocalPostgres.Server server = seen.postgres().running();
         if (server != null) {
-            server.slots()
-                    .forEach((name, facts) -> {
-                        if (facts.position() != null) {
-                            slots.put(name, facts.position());
-                        }
-                    });
+            for (var slot : server.slots().entrySet()) {
+                Lsn position = slot.getValue().position();
+                if (position != null) {
+                    slots.put(slot.getKey(), position);
+                }
+            }
         }
         if (seen.postgres() instanceof LocalPostgres.Primary p) {
             slots.put(SlotNames.of(me.name()), p.position());

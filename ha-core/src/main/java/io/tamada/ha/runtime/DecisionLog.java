@@ -8,6 +8,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Writes decisions to the log. Used only by the engine thread.
@@ -95,8 +96,6 @@ final class DecisionLog {
     }
 
     private static String owner(Observation seen) {
-        return seen.store() instanceof StoreAnswer.Seen(var view) && view.leaderName() != null
-                ? view.leaderName().value()
-                : "None";
+        return Objects.toString(seen.viewOrEmpty().leaderName(), "None");
     }
 }

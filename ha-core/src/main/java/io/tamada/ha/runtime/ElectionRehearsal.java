@@ -23,12 +23,13 @@ final class ElectionRehearsal {
 
     /// @param seen the observation with which a cycle has ended
     void afterCycle(Observation seen) {
+        ClusterView view = seen.viewOrEmpty();
+        MemberName leader = view.leaderName();
         if (done
+                || leader == null
+                || seen.lease() != null
                 || !(seen.postgres() instanceof LocalPostgres.Standby standby
-                        && standby.isStreaming())
-                || !(seen.store() instanceof StoreAnswer.Seen(ClusterView view))
-                || !(view.leader() instanceof LeaderKey.HeldBy(MemberName leader, _, _))
-                || seen.lease() != null) {
+                        && standby.isStreaming())) {
             return;
         }
         done = true;

@@ -15,6 +15,7 @@ import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.time.Deadline;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -149,10 +150,7 @@ public final class Engine {
             code = ABORTED;
             // Aborted. This thread only has to close its resources.
         } catch (RuntimeException | Error e) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "The HA engine terminated because of an internal error",
-                    e);
+            LOG.log(Level.ERROR, "The HA engine terminated because of an internal error", e);
         } finally {
             end(code);
         }
@@ -174,10 +172,8 @@ public final class Engine {
                 }
             } catch (RuntimeException | Error e) {
                 errors++;
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "Internal error in the HA cycle, attempt " + errors + " of " + ERRORS_MAX,
-                        e);
+                String attempt = "attempt " + errors + " of " + ERRORS_MAX;
+                LOG.log(Level.ERROR, "Internal error in the HA cycle, " + attempt, e);
                 if (errors >= ERRORS_MAX) {
                     fenceAfterErrors();
                     return FAILED;
@@ -235,7 +231,7 @@ public final class Engine {
         try {
             part.run();
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.WARNING, "Failed to close a component of the agent", e);
+            LOG.log(Level.WARNING, "Failed to close a component of the agent", e);
         }
     }
 
@@ -283,12 +279,10 @@ public final class Engine {
                 // Called from a listener. The shutdown can continue only after it returns.
                 return;
             }
-            boolean finished =
-                    ended.thenApply(_ -> true)
-                            .completeOnTimeout(
-                                    false, HANDOVER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                            .join();
-            if (finished) {
+            long seconds = HANDOVER_TIMEOUT.toSeconds();
+            if (ended.thenApply(_ -> true)
+                    .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
+                    .join()) {
                 return;
             }
         }

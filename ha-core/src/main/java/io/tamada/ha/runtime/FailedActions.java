@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// cycle without the failure therefore ends it.
 final class FailedActions {
 
-    private static final AlarmCode SLOTS = AlarmCode.warning("replication_slots_differ");
-    private static final AlarmCode ORDER = AlarmCode.critical("order_failed");
-    private static final AlarmCode WRITE = AlarmCode.critical("dcs_write_refused");
     private static final Duration GRACE = Duration.ofSeconds(15);
     private static final String MEMBER_KEY = "member";
 
@@ -36,19 +33,19 @@ final class FailedActions {
         slots =
                 new Reconciler(
                         time,
-                        SLOTS,
+                        AlarmCode.warning("replication_slots_differ"),
                         GRACE,
                         "fix the cause; to make room, drop unused slots or increase max_replication_slots and restart");
         orders =
                 new Reconciler(
                         time,
-                        ORDER,
+                        AlarmCode.critical("order_failed"),
                         GRACE,
                         "fix the cause, and the agent will retry automatically");
         writes =
                 new Reconciler(
                         time,
-                        WRITE,
+                        AlarmCode.critical("dcs_write_refused"),
                         GRACE,
                         "check this member's permissions in the DCS, and the free space there");
     }

@@ -51,10 +51,8 @@ final class FailsafeVoteState {
         }
         FailsafePromise before = promises.get(ping.name());
         long until = now + lasts.toNanos();
-        promises.put(
-                ping.name(),
-                new FailsafePromise(
-                        ping, now, before == null ? until : Math.max(until, before.untilNanos())));
+        long end = before == null ? until : Math.max(until, before.untilNanos());
+        promises.put(ping.name(), new FailsafePromise(ping, now, end));
         return null;
     }
 

@@ -9,6 +9,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.Mailbox.WakeReason;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +74,7 @@ final class HaLoop {
     /// @return null to continue, or the exit code
     @Nullable Integer runCycle() throws InterruptedException {
         Set<WakeReason> why = context.mailbox().await(nextCycleNanos);
-        LOG.log(System.Logger.Level.DEBUG, () -> "woken by " + (why.isEmpty() ? "time" : why));
+        LOG.log(Level.DEBUG, () -> "woken by " + (why.isEmpty() ? "time" : why));
         if (reconfigure) {
             reconfigure = false;
             memory = memory.withoutConfiguration();
@@ -90,7 +91,7 @@ final class HaLoop {
             watchdogController.update(seen);
             if (round == ROUNDS_MAX) {
                 Rule rule = Rule.NO_PROGRESS;
-                LOG.log(System.Logger.Level.WARNING, rule.sentence());
+                LOG.log(Level.WARNING, rule.sentence());
                 Decision hold = new Decision.Hold(rule, AFTER_NO_PROGRESS);
                 hold(seen, new Step(hold, memory, rule.sentence(), List.of()), AFTER_NO_PROGRESS);
                 return null;

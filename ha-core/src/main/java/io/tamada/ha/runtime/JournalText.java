@@ -3,9 +3,7 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.StoreAnswer;
@@ -36,13 +34,10 @@ final class JournalText {
     private static String store(StoreAnswer store) {
         return switch (store) {
             case StoreAnswer.Silent(String problem) -> "DCS unreachable: " + problem;
-            case StoreAnswer.Seen(ClusterView view) -> {
-                String leader =
-                        view.leader() instanceof LeaderKey.HeldBy(MemberName name, _, _)
-                                ? name + " is the leader"
-                                : "no leader";
-                yield leader + ", members " + view.members().keySet();
-            }
+            case StoreAnswer.Seen(ClusterView view) ->
+                    (view.isLeaderless() ? "no leader" : view.leaderName() + " is the leader")
+                            + ", members "
+                            + view.members().keySet();
         };
     }
 

@@ -8,6 +8,7 @@ import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,7 @@ final class LeaseRenewer {
         try {
             return step();
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.ERROR, "Internal error while renewing the leader lease", e);
+            LOG.log(Level.ERROR, "Internal error while renewing the leader lease", e);
             return time.nanos() + retry().toNanos();
         }
     }
@@ -181,14 +182,14 @@ final class LeaseRenewer {
         }
         fencedEnd = until;
         LOG.log(
-                System.Logger.Level.WARNING,
+                Level.WARNING,
                 keeper.wasRefused()
                         ? "The leader lease was lost and the HA loop has not reacted: stopping PostgreSQL by force"
                         : "The leader lease is about to expire and the HA loop has not reacted: stopping PostgreSQL by force");
         boolean certain = context.postgres().fence(Deadline.after(time, FENCE));
         if (!certain) {
             LOG.log(
-                    System.Logger.Level.ERROR,
+                    Level.ERROR,
                     "Failed to stop PostgreSQL before the leader lease expired; stop it manually to prevent split-brain");
         }
         context.mailbox().post(WakeReason.LEASE);

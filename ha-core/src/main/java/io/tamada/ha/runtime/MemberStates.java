@@ -37,12 +37,9 @@ final class MemberStates {
                             ? PostgresState.INITIALIZING
                             : PostgresState.STOPPED;
             case LocalPostgres.Stopped _ when paused -> PostgresState.STOPPED;
+            case LocalPostgres.Stopped s when s.crashed() -> PostgresState.CRASHED;
             case LocalPostgres.Stopped s ->
-                    s.crashed()
-                            ? PostgresState.CRASHED
-                            : s.lastFailure() != null
-                                    ? PostgresState.START_FAILED
-                                    : PostgresState.STOPPED;
+                    s.lastFailure() != null ? PostgresState.START_FAILED : PostgresState.STOPPED;
             case LocalPostgres.Starting _ -> PostgresState.STARTING;
             case LocalPostgres.Stopping _ -> PostgresState.STOPPING;
             case LocalPostgres.Standby _, LocalPostgres.Primary _, LocalPostgres.Unresponsive _ ->
@@ -57,11 +54,8 @@ final class MemberStates {
                     leads && standbyCluster ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
             case LocalPostgres.NoData _ -> MemberRole.UNINITIALIZED;
             case LocalPostgres.Stopped s -> stopped(s.control(), s.standbySignal(), leads);
-            case LocalPostgres.Starting s -> s.standby() ? MemberRole.REPLICA : MemberRole.PRIMARY;
-            case LocalPostgres.Stopping s ->
-                    s.wasPrimary() ? MemberRole.PRIMARY : MemberRole.REPLICA;
-            case LocalPostgres.Unresponsive u ->
-                    u.wasPrimary() ? MemberRole.PRIMARY : MemberRole.REPLICA;
+            case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
+                    postgres.mayAcceptWrites() ? MemberRole.PRIMARY : MemberRole.REPLICA;
         };
     }
 

@@ -234,10 +234,6 @@ final class Observer {
         return settings;
     }
 
-    ConfigDocument config() {
-        return ownConfig;
-    }
-
     StoreAnswer store() {
         return store;
     }
@@ -256,10 +252,6 @@ final class Observer {
 
     @Nullable Instant lastViewWall() {
         return lastViewWall;
-    }
-
-    TaskView task() {
-        return tasks.view();
     }
 
     /// Whether PostgreSQL accepts writes or a task is about to make it do so, according to the

@@ -4,8 +4,9 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.policy.PendingRequest;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ final class Requests {
     private record Waiting(
             PendingRequest pending, CompletableFuture<OperatorRequest.Outcome> answer) {}
 
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private @Nullable Waiting underway;
     private long lastId;
     private OperatorRequest.@Nullable Outcome ended;
@@ -28,45 +29,36 @@ final class Requests {
             return CompletableFuture.completedFuture(ended);
         }
         if (waiting.size() >= MOST) {
-            return CompletableFuture.completedFuture(
-                    refused(
-                            OperatorRequest.Reason.BUSY,
-                            "too many requests are pending; try again later"));
+            String text = "too many requests are pending; try again later";
+            return CompletableFuture.completedFuture(refused(OperatorRequest.Reason.BUSY, text));
         }
         Waiting entry =
                 new Waiting(new PendingRequest(++lastId, request), new CompletableFuture<>());
-        waiting.add(entry);
+        waiting.put(lastId, entry);
         return entry.answer().minimalCompletionStage();
     }
 
     synchronized List<PendingRequest> pending() {
-        return waiting.stream().map(Waiting::pending).toList();
+        return waiting.values().stream().map(Waiting::pending).toList();
     }
 
     synchronized void answer(long id, OperatorRequest.Outcome outcome) {
-        waiting.stream()
-                .filter(w -> w.pending().id() == id)
-                .toList()
-                .forEach(w -> {
-                    waiting.remove(w);
-                    w.answer().complete(outcome);
-                });
+        Waiting request = waiting.remove(id);
+        if (request != null) {
+            request.answer().complete(outcome);
+        }
     }
 
     /// Records that a task was started for this request. A reinitialize is answered immediately,
     /// and other requests when the task ends.
     synchronized void begun(long id) {
-        waiting.stream()
-                .filter(w -> w.pending().id() == id)
-                .findFirst()
-                .ifPresent(w -> {
-                    waiting.remove(w);
-                    if (w.pending().request() instanceof OperatorRequest.Reinitialize) {
-                        w.answer().complete(new OperatorRequest.Outcome.Done());
-                    } else {
-                        underway = w;
-                    }
-                });
+        Waiting request = waiting.remove(id);
+        if (request != null
+                && request.pending().request() instanceof OperatorRequest.Reinitialize) {
+            request.answer().complete(new OperatorRequest.Outcome.Done());
+        } else if (request != null) {
+            underway = request;
+        }
     }
 
     synchronized void ended(PostgresTask task, TaskResult result) {
@@ -81,7 +73,7 @@ final class Requests {
     synchronized void refuseAll(String why) {
         OperatorRequest.Outcome stopping = refused(OperatorRequest.Reason.STOPPING, why);
         ended = stopping;
-        waiting.forEach(w -> w.answer().complete(stopping));
+        waiting.values().forEach(w -> w.answer().complete(stopping));
         waiting.clear();
         if (underway != null) {
             underway.answer().complete(stopping);

@@ -16,7 +16,6 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Problem;
@@ -29,6 +28,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
+import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.policy.election.Obstacles;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.lease.VanishedLease;
@@ -36,6 +36,7 @@ import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -189,17 +190,10 @@ final class StatusPublisher {
     void publish(Observation seen, Step step, long nextCycleNanos, TurnTimes times)
             throws InterruptedException {
         failures.cycleEnded(
-                seen.evidence().outcomes(),
-                seen.store() instanceof StoreAnswer.Seen ? publisher.error() : null);
-        HaStatus now =
-                snapshot(
-                        seen,
-                        step,
-                        new CycleEnd(
-                                context.time().nanos(),
-                                nextCycleNanos,
-                                times,
-                                step.memory().election().generation()));
+                seen.evidence().outcomes(), seen.view() != null ? publisher.error() : null);
+        String generation = step.memory().election().generation();
+        var end = new CycleEnd(context.time().nanos(), nextCycleNanos, times, generation);
+        HaStatus now = snapshot(seen, step, end);
         show(now);
         publishKey(now, seen, step);
         emit(lastEmitted, now);
@@ -219,15 +213,9 @@ final class StatusPublisher {
                     timings.ttl(),
                     timings.loopWait(),
                     observer.deadlines().store(seen.settings()));
-            context.peers().keepWarm(others(view));
+            context.peers()
+                    .keepWarm(List.copyOf(Candidates.members(context.name(), view).values()));
         }
-    }
-
-    private List<Peer> others(ClusterView view) {
-        return view.members().values().stream()
-                .filter(m -> m.apiUrl() != null && !m.name().equals(context.name()))
-                .map(m -> new Peer(m.name(), Objects.requireNonNull(m.apiUrl())))
-                .toList();
     }
 
     /// Updates the snapshot during a cycle, so that client routing changes immediately. A new
@@ -240,15 +228,10 @@ final class StatusPublisher {
         boolean leads = observer.expiryNanos() != null;
         if (leads != (before.leaseEdgeNanos() != null)
                 || !observer.postgres().getClass().equals(before.postgres().getClass())) {
-            status =
-                    snapshot(
-                            seen,
-                            step,
-                            new CycleEnd(
-                                    before.turnAtNanos(),
-                                    before.nextTurnNanos(),
-                                    before.turnTimes(),
-                                    null));
+            var end =
+                    new CycleEnd(
+                            before.turnAtNanos(), before.nextTurnNanos(), before.turnTimes(), null);
+            status = snapshot(seen, step, end);
             if (seen.lease() != null
                     && seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)
                     && result.succeeded()) {
@@ -266,7 +249,9 @@ final class StatusPublisher {
     private HaStatus snapshot(Observation seen, Step step, CycleEnd last) {
         Memory memory = step.memory();
         LocalPostgres postgres = observer.postgres();
-        boolean leads = seen.lease() != null;
+        // In maintenance mode the agent does not demote a primary that an operator has stopped.
+        boolean crashed = postgres instanceof LocalPostgres.Stopped stopped && stopped.crashed();
+        boolean keepsRole = seen.lease() != null || (seen.settings().paused() && crashed);
         LocalPostgres.Server server = postgres.running();
         Tags inForce = memory.standby().stream().inForce(seen.me().tags());
         Tags tags =
@@ -295,23 +280,16 @@ final class StatusPublisher {
                 observer.lastView(),
                 observer.lastViewNanos(),
                 observer.lastViewWall(),
-                seen.store() instanceof StoreAnswer.Seen,
+                seen.view() != null,
                 postgres,
                 MemberStates.state(postgres, task, tasks.state(), seen.settings().paused()),
-                // In maintenance mode the agent does not demote a primary that an operator has
-                // stopped.
-                MemberStates.role(
-                        postgres,
-                        leads
-                                || (seen.settings().paused()
-                                        && postgres instanceof LocalPostgres.Stopped stopped
-                                        && stopped.crashed()),
-                        seen.settings().isStandbyCluster()),
+                MemberStates.role(postgres, keepsRole, seen.settings().isStandbyCluster()),
                 postgres.systemId(),
                 server == null ? PendingRestart.NONE : server.pendingRestart(),
                 memory.requests().scheduledRestart(),
                 observer.expiryNanos(),
-                memory.lease().consentUntilNanos() != 0 || promiseRuns(seen),
+                memory.lease().consentUntilNanos() != 0
+                        || (seen.view() == null && seen.bindingPromise() != null),
                 !obstacles.isEmpty(),
                 Alarms.text(current),
                 last.generation(),
@@ -326,13 +304,6 @@ final class StatusPublisher {
                 seen.data().lineage().recent(),
                 obstacles,
                 current);
-    }
-
-    private boolean promiseRuns(Observation seen) {
-        var promise = seen.ping();
-        return promise != null
-                && seen.store() instanceof StoreAnswer.Silent
-                && promise.untilNanos() - seen.now() > 0;
     }
 
     // ---- member key
@@ -470,8 +441,7 @@ final class StatusPublisher {
         }
         ClusterSettings settings = now.settings();
         if (!before.settings().equals(settings)) {
-            settings.problems()
-                    .forEach(p -> LOG.log(System.Logger.Level.WARNING, "configuration: " + p));
+            settings.problems().forEach(p -> LOG.log(Level.WARNING, "configuration: " + p));
             emit(new HaEvent.ConfigChanged(at, settings));
         }
         if (!before.rule().equals(now.rule())) {
@@ -515,7 +485,7 @@ final class StatusPublisher {
             try {
                 listener.on(event);
             } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.WARNING, "A listener failed on event " + event, e);
+                LOG.log(Level.WARNING, "A listener failed on event " + event, e);
             }
         }
     }

@@ -10,6 +10,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.Threads;
 import io.tamada.ha.time.TimeSource;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -79,14 +80,11 @@ final class TaskSlot {
             result = postgres.run(run.task, run);
         } catch (RuntimeException | Error e) {
             // Catch Error too: a task that never reports its end would block all later tasks.
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "Task " + run.task.title() + " failed with an internal error",
-                    e);
+            LOG.log(Level.ERROR, "Task " + run.task.title() + " failed with an internal error", e);
             result = new TaskResult.Failed("internal error: " + e, false);
         }
         if (result instanceof TaskResult.Failed(String problem, _)) {
-            LOG.log(System.Logger.Level.WARNING, run.task.title() + " failed: " + problem);
+            LOG.log(Level.WARNING, run.task.title() + " failed: " + problem);
         }
         run.result = result;
         mailbox.post(WakeReason.TASK_ENDED);

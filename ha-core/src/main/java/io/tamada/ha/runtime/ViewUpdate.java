@@ -5,10 +5,8 @@ import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LeaderKey;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
@@ -44,21 +42,15 @@ final class ViewUpdate {
         ClusterView.Builder next = view.toBuilder();
         switch (key) {
             case DcsKey.Member(var name) -> next.withoutMember(name);
-            case DcsKey.Single single -> {
-                switch (single) {
-                    case INITIALIZE -> next.initialization(new Initialization.Absent());
-                    case CONFIG -> next.config(null);
-                    case LEADER -> next.leader(LeaderKey.free());
-                    case STATUS -> next.status(ClusterStatus.UNKNOWN);
-                    case SYNC -> next.sync(new Versioned<>(SyncState.EMPTY, ClusterView.ABSENT));
-                    case FAILOVER ->
-                            next.failover((Versioned<io.tamada.ha.model.FailoverRequest>) null);
-                    case HISTORY -> next.history(null);
-                    case UPGRADE -> next.upgrade(null);
-                    case FAILSAFE ->
-                            next.failsafe(new Versioned<>(FailsafeList.EMPTY, ClusterView.ABSENT));
-                }
-            }
+            case DcsKey.Single.INITIALIZE -> next.initialization(new Initialization.Absent());
+            case DcsKey.Single.CONFIG -> next.config(null);
+            case DcsKey.Single.LEADER -> next.leader(LeaderKey.free());
+            case DcsKey.Single.STATUS -> next.status(ClusterStatus.UNKNOWN);
+            case DcsKey.Single.SYNC -> next.sync(ClusterView.EMPTY.sync());
+            case DcsKey.Single.FAILOVER -> next.failover(ClusterView.EMPTY.failover());
+            case DcsKey.Single.HISTORY -> next.history(null);
+            case DcsKey.Single.UPGRADE -> next.upgrade(null);
+            case DcsKey.Single.FAILSAFE -> next.failsafe(ClusterView.EMPTY.failsafe());
         }
         return next.build();
     }
@@ -67,13 +59,5 @@ final class ViewUpdate {
         return view.toBuilder()
                 .leader(new LeaderKey.HeldBy(grant.holder(), grant.revision(), grant.session()))
                 .build();
-    }
-
-    static ClusterView released(ClusterView view) {
-        return view.toBuilder().leader(LeaderKey.free()).build();
-    }
-
-    static ClusterView positioned(ClusterView view, Lsn optime) {
-        return view.toBuilder().status(view.status().withOptime(optime)).build();
     }
 }

@@ -64,7 +64,7 @@ final class WatchdogController {
     /// member is not the leader, which implies that the server was stopped.
     private boolean mayStand(Observation seen) {
         boolean ordered =
-                seen.task() instanceof TaskView.Running(PostgresTask.Promote _, _, _)
+                seen.runs(PostgresTask.Promote.class)
                         || seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, _);
         boolean leads =
                 !(seen.store() instanceof StoreAnswer.Seen(ClusterView view))

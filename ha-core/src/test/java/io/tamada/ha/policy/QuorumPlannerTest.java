@@ -9,6 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.sync.QuorumPlanner;
+import io.tamada.ha.policy.sync.QuorumSteps;
 import io.tamada.ha.policy.sync.SyncCandidates;
 import io.tamada.ha.policy.sync.SyncMemory;
 import io.tamada.ha.policy.sync.SyncNames;
@@ -255,24 +256,27 @@ class QuorumPlannerTest {
     @Test
     void a_wildcard_that_nobody_answers_to_is_dropped() {
         SyncStep step =
-                SyncRules.quorumStep(
-                        ME,
-                        SyncState.of(ME, Set.of(), 0),
-                        SyncNames.parse("*"),
-                        new SyncCandidates(Set.of(), Set.of(), SyncMemory.UNKNOWN),
-                        new ReplicationMode.Quorum(1, false));
+                new QuorumSteps(
+                                ME,
+                                SyncState.of(ME, Set.of(), 0),
+                                SyncNames.parse("*"),
+                                new SyncCandidates(Set.of(), Set.of(), SyncMemory.UNKNOWN),
+                                new ReplicationMode.Quorum(1, false))
+                        .next();
         assertThat(step).isEqualTo(new SyncStep.SetNames(""));
     }
 
     @Test
     void a_list_with_priorities_becomes_one_with_a_quorum() {
         SyncStep step =
-                SyncRules.quorumStep(
-                        ME,
-                        SyncState.of(ME, members("bc"), 1),
-                        SyncNames.parse("1 (b,c)"),
-                        new SyncCandidates(members("bc"), members("bc"), SyncMemory.UNKNOWN),
-                        new ReplicationMode.Quorum(1, false));
+                new QuorumSteps(
+                                ME,
+                                SyncState.of(ME, members("bc"), 1),
+                                SyncNames.parse("1 (b,c)"),
+                                new SyncCandidates(
+                                        members("bc"), members("bc"), SyncMemory.UNKNOWN),
+                                new ReplicationMode.Quorum(1, false))
+                        .next();
         assertThat(step).isEqualTo(new SyncStep.SetNames("ANY 1 (b,c)"));
     }
 

@@ -4,10 +4,10 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.policy.sync.QuorumSteps;
 import io.tamada.ha.policy.sync.SyncCandidates;
 import io.tamada.ha.policy.sync.SyncMemory;
 import io.tamada.ha.policy.sync.SyncNames;
-import io.tamada.ha.policy.sync.SyncRules;
 import io.tamada.ha.policy.sync.SyncStep;
 import java.util.Collection;
 import java.util.Set;
@@ -58,12 +58,14 @@ record QuorumWorld(SyncState key, int number, Set<MemberName> names) {
     }
 
     SyncStep next(Set<MemberName> active, Set<MemberName> confirmed, int wanted, boolean strict) {
-        return SyncRules.quorumStep(
-                ME,
-                key,
-                running(),
-                new SyncCandidates(active, confirmed, new SyncMemory("", Lsn.ZERO, confirmed)),
-                new ReplicationMode.Quorum(wanted, strict));
+        return new QuorumSteps(
+                        ME,
+                        key,
+                        running(),
+                        new SyncCandidates(
+                                active, confirmed, new SyncMemory("", Lsn.ZERO, confirmed)),
+                        new ReplicationMode.Quorum(wanted, strict))
+                .next();
     }
 
     /// This world after a step that changes it.

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class SlotPlannerTest {
 
     private static SlotPlan plan(Given given) {
-        return SlotPlanner.plan(new DecisionContext(given.observation()), given.view);
+        return new SlotPlanner(new DecisionContext(given.observation()), given.view).plan();
     }
 
     private static Given leader() {

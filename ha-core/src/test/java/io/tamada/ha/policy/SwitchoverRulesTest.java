@@ -603,7 +603,7 @@ class SwitchoverRulesTest {
                 .switchover("a", "b")
                 .turn()
                 .passes(Rule.CLEAR_REQUEST);
-        assertThat(Candidates.members(new DecisionContext(given().observation()), given().view))
+        assertThat(Candidates.members(given().observation().me().name(), given().view))
                 .doesNotContainKey(MemberName.of("a"));
         assertThat(standby(1, 1000, Upstream.none(), null).isStreaming()).isFalse();
     }

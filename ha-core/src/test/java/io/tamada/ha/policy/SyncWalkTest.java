@@ -108,7 +108,7 @@ class SyncWalkTest {
                 .primary(1, written, setting, senders())
                 .remember(m -> m.sync = memory);
         DecisionContext d = new DecisionContext(given.observation());
-        SyncStep step = new SyncRules().next(d, given.view, (LocalPostgres.Primary) given.postgres);
+        SyncStep step = new SyncRules(d, given.view).next((LocalPostgres.Primary) given.postgres);
         memory = d.memory.replication.sync();
         switch (step) {
             case SyncStep.WriteKey(SyncState state) -> key = state;

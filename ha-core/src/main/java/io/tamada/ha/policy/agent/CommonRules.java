@@ -5,10 +5,8 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.slots.SlotPlanner;
-import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
 import java.util.HashMap;
@@ -32,7 +30,8 @@ public final class CommonRules {
 
     /// A failure is retried in the next HA cycle.
     static @Nullable Decision configureUntilDone(DecisionContext d) {
-        if (d.outcome(Rule.CONFIGURE) instanceof Outcome.OfOrder(OrderResult.Failed(String why))) {
+        String why = d.failure(Rule.CONFIGURE);
+        if (why != null) {
             AgentState.configured(d.memory, null);
             d.because("failed to apply the configuration: " + why);
         }
@@ -50,7 +49,7 @@ public final class CommonRules {
         if (server == null || !d.seen.settings().useSlots() || !d.notYet(Rule.SYNC_SLOTS)) {
             return null;
         }
-        SlotPlan full = SlotPlanner.plan(d, view);
+        SlotPlan full = new SlotPlanner(d, view).plan();
         Map<String, SlotPlan.Wanted> existing = new HashMap<>(full.wanted());
         existing.entrySet()
                 .removeIf(wanted -> {
@@ -72,7 +71,9 @@ public final class CommonRules {
             return null;
         }
         SlotPlan wanted =
-                d.seen.settings().useSlots() ? SlotPlanner.plan(d, view) : SlotPlanner.noSlots(d);
+                d.seen.settings().useSlots()
+                        ? new SlotPlanner(d, view).plan()
+                        : SlotPlanner.noSlots(d);
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
         if (SlotPlanner.isSatisfied(plan, server.slots(), standby)) {

@@ -4,56 +4,48 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SwitchoverRules;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for agent shutdown: stop PostgreSQL cleanly, release the lease and exit.
-public final class LeavingRules {
+public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
 
     private static final Duration VERY_SOON = Duration.ofMillis(100);
 
-    public Decision decide(DecisionContext d, Situation.Leaving s) {
+    public Decision decide() {
         if (!d.permits(Rule.LEAVE_STOPS)) {
-            return leaveRunning(d);
+            // The server keeps running. The next agent takes over the lease, or it expires.
+            return d.notYet(Rule.GUARD_OFF_IN_PAUSE)
+                    ? d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
+                    : d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
         }
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
             return task instanceof PostgresTask.Stop stop
-                    ? stopping(d, s.view(), stop)
+                    ? stopping(stop)
                     : cancelled
                             ? d.holdFor(VERY_SOON, Rule.LEAVE_WAITS_FOR_TASK, task.title())
                             : d.said(new Decision.Cancel(Rule.LEAVE_CANCELS_TASK), task.title());
         }
         if (d.seen.postgres().isUp()) {
-            return stop(d, s.view());
+            return stop();
         }
-        if (d.seen.lease() != null && d.notYet(Rule.LEAVE_RELEASES)) {
+        if (d.mayRelease(Rule.LEAVE_RELEASES)) {
             return d.release(Rule.LEAVE_RELEASES, d.published());
         }
         return d.said(new Decision.Exit(Rule.LEAVE, 0));
     }
 
-    /// In maintenance mode the server keeps running. The next agent takes over the lease, or it
-    /// expires.
-    private static Decision leaveRunning(DecisionContext d) {
-        if (d.notYet(Rule.GUARD_OFF_IN_PAUSE)) {
-            return d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false));
-        }
-        return d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
-    }
-
-    private static Decision stop(DecisionContext d, @Nullable ClusterView view) {
-        if (view != null && d.seen.lease() == null) {
-            Decision duty = SyncStandbyRelease.request(d, view);
-            if (duty != null) {
-                return duty;
-            }
+    private Decision stop() {
+        Decision duty = view != null ? SyncStandbyRelease.request(d, view) : null;
+        if (duty != null) {
+            return duty;
         }
         // If the stop succeeded, the probe only ran slightly too early.
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, TaskResult result)
@@ -66,21 +58,21 @@ public final class LeavingRules {
             SteppingDown.begin(d, SteppingDown.Why.SHUTDOWN);
         }
         PostgresTask task =
-                new PostgresTask.Stop(
-                        PostgresTask.Stop.Mode.FAST,
+                new Stop(
+                        Stop.Mode.FAST,
                         leads,
                         SwitchoverRules.stopTimeout(d),
-                        PostgresTask.Stop.Reason.SHUTDOWN);
+                        Stop.Reason.SHUTDOWN);
         return d.begin(leads ? Rule.LEAVE_HANDS_OVER : Rule.LEAVE_STOPS, task);
     }
 
-    private static Decision stopping(
-            DecisionContext d, @Nullable ClusterView view, PostgresTask.Stop stop) {
-        if (d.seen.lease() != null && view != null) {
-            Decision early = TaskRules.earlyRelease(d, view, stop);
-            if (early != null) {
-                return early;
-            }
+    private Decision stopping(PostgresTask.Stop stop) {
+        Decision early =
+                d.seen.lease() != null && view != null
+                        ? TaskRules.earlyRelease(d, view, stop)
+                        : null;
+        if (early != null) {
+            return early;
         }
         return d.holdFor(VERY_SOON, Rule.LEAVE_WAITS_FOR_TASK, stop.title());
     }

@@ -21,23 +21,24 @@ import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for operator requests to this member: restart, scheduled restart, reinitialize, and the
 /// removal of a missing member.
-public final class RequestRules {
+public record RequestRules(DecisionContext d, ClusterView view) {
 
     private static final Pattern VERSION = Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}");
 
-    public @Nullable Decision decide(DecisionContext d, ClusterView view) {
+    public @Nullable Decision decide() {
         for (PendingRequest pending : d.seen.requests()) {
-            Decision decision = answer(d, view, pending);
+            Decision decision = answer(pending);
             if (decision != null) {
                 return decision;
             }
         }
-        Decision planned = scheduledRestart(d, view);
+        Decision planned = scheduledRestart();
         if (planned == null) {
             // No stop is pending any more, so this standby may be synchronous again.
             RequestState.releasesSyncDuty(d, false);
@@ -45,48 +46,43 @@ public final class RequestRules {
         return planned;
     }
 
-    private @Nullable Decision answer(DecisionContext d, ClusterView view, PendingRequest pending) {
+    private @Nullable Decision answer(PendingRequest pending) {
         return switch (pending.request()) {
-            case OperatorRequest.Restart(RestartFilter filter) ->
-                    restart(d, view, filter, pending.id());
-            case OperatorRequest.ScheduleRestart schedule -> schedule(d, schedule, pending.id());
-            case OperatorRequest.CancelScheduledRestart() -> cancelSchedule(d, pending.id());
+            case OperatorRequest.Restart(RestartFilter filter) -> restart(filter, pending.id());
+            case OperatorRequest.ScheduleRestart schedule -> schedule(schedule, pending.id());
+            case OperatorRequest.CancelScheduledRestart() -> cancelSchedule(pending.id());
             case OperatorRequest.Reinitialize(_, boolean fromLeader) ->
-                    reinitialize(d, view, fromLeader, pending.id());
-            case OperatorRequest.RemoveMember(MemberName name) -> remove(d, name, pending.id());
+                    reinitialize(fromLeader, pending.id());
+            case OperatorRequest.RemoveMember(MemberName name) -> remove(name, pending.id());
         };
     }
 
     // ---- restart
 
-    private @Nullable Decision restart(
-            DecisionContext d, ClusterView view, RestartFilter filter, long id) {
+    private @Nullable Decision restart(RestartFilter filter, long id) {
         if (filter.belowVersion() != null && versionNumber(filter.belowVersion()) < 0) {
-            return refuse(
-                    d,
-                    id,
-                    Reason.CONDITIONS_NOT_MET,
-                    "'" + filter.belowVersion() + "' is not a PostgreSQL version");
+            String text = "'" + filter.belowVersion() + "' is not a PostgreSQL version";
+            return refuse(id, Reason.CONDITIONS_NOT_MET, text);
         }
         LocalPostgres.Server server = d.seen.postgres().running();
         if (server == null) {
             String obstacle =
                     filter.isUnconditional()
-                            ? obstacle(d, view)
+                            ? obstacle()
                             : "cannot check the restart conditions: PostgreSQL is not responding";
             if (obstacle != null) {
-                return refuse(d, id, Reason.FAILED, obstacle);
+                return refuse(id, Reason.FAILED, obstacle);
             }
-        } else if (!matches(d, server, filter)) {
-            return refuse(d, id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
+        } else if (!matches(server, filter)) {
+            return refuse(id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
         }
-        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
-        return duty != null ? duty : begin(d, filter, id);
+        Decision duty = SyncStandbyRelease.request(d, view);
+        return duty != null ? duty : begin(filter, id);
     }
 
     /// Returns why a server that does not respond cannot be restarted in its current role; null if
     /// it can.
-    private static @Nullable String obstacle(DecisionContext d, ClusterView view) {
+    private @Nullable String obstacle() {
         boolean mayBecomePrimary = d.seen.lease() != null || (d.paused() && view.isLeaderless());
         return switch (d.seen.postgres()) {
             case LocalPostgres.NoData _ -> "cannot start PostgreSQL: there is no data";
@@ -101,24 +97,20 @@ public final class RequestRules {
         };
     }
 
-    private static Decision begin(DecisionContext d, RestartFilter filter, @Nullable Long id) {
+    private Decision begin(RestartFilter filter, @Nullable Long id) {
         StartState.requested(d, filter.timeout());
         PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
         return d.said(new Decision.Begin(Rule.RESTART, restart, id));
     }
 
-    static boolean matches(DecisionContext d, LocalPostgres.Server server, RestartFilter filter) {
-        if (filter.role() != null && filter.role() != role(d)) {
-            return false;
-        }
-        if (filter.belowVersion() != null
-                && server.version() >= versionNumber(filter.belowVersion())) {
-            return false;
-        }
-        return !filter.onlyPending() || server.pendingRestart().isPending();
+    private boolean matches(LocalPostgres.Server server, RestartFilter filter) {
+        return (filter.role() == null || filter.role() == role())
+                && (filter.belowVersion() == null
+                        || server.version() < versionNumber(filter.belowVersion()))
+                && (!filter.onlyPending() || server.pendingRestart().isPending());
     }
 
-    private static MemberRole role(DecisionContext d) {
+    private MemberRole role() {
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             return MemberRole.PRIMARY;
         }
@@ -139,42 +131,37 @@ public final class RequestRules {
 
     // ---- scheduled restart
 
-    private static Decision schedule(
-            DecisionContext d, OperatorRequest.ScheduleRestart schedule, long id) {
+    private Decision schedule(OperatorRequest.ScheduleRestart schedule, long id) {
         if (d.paused()) {
-            return refuse(d, id, Reason.PAUSED, "Can't schedule restart in the paused state");
+            return refuse(id, Reason.PAUSED, "Can't schedule restart in the paused state");
         }
         if (d.memory.requests.scheduledRestart() != null) {
-            return refuse(d, id, Reason.ALREADY_SCHEDULED, "Another restart is already scheduled");
+            return refuse(id, Reason.ALREADY_SCHEDULED, "Another restart is already scheduled");
         }
         LocalPostgres.Server server = d.seen.postgres().running();
-        RequestState.schedule(
-                d,
-                new ScheduledRestart(
-                        schedule.filter(),
-                        schedule.at(),
-                        server == null ? null : server.postmasterStart()));
-        return done(d, id);
+        Instant started = server == null ? null : server.postmasterStart();
+        RequestState.schedule(d, new ScheduledRestart(schedule.filter(), schedule.at(), started));
+        return done(id);
     }
 
-    private static Decision cancelSchedule(DecisionContext d, long id) {
+    private Decision cancelSchedule(long id) {
         if (d.memory.requests.scheduledRestart() == null) {
-            return refuse(d, id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
+            return refuse(id, Reason.NOTHING_SCHEDULED, "no restarts are scheduled");
         }
         RequestState.schedule(d, null);
-        return done(d, id);
+        return done(id);
     }
 
-    private @Nullable Decision scheduledRestart(DecisionContext d, ClusterView view) {
+    private @Nullable Decision scheduledRestart() {
         ScheduledRestart planned = d.memory.requests.scheduledRestart();
         LocalPostgres.Server server = d.seen.postgres().running();
         if (planned == null || d.paused() || server == null) {
             return null;
         }
         if (!server.postmasterStart().equals(planned.postmasterStart())) {
-            d.because("cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
             RequestState.schedule(d, null);
-            return null;
+            return d.pass(
+                    "cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
         }
         Duration late = Duration.between(planned.at(), d.seen.wall());
         if (late.isNegative()) {
@@ -182,66 +169,58 @@ public final class RequestRules {
         }
         // A restart that is waiting for removal from the synchronous standbys started on time.
         boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
-        if (!begun && late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0) {
-            d.because(
-                    "discarded the scheduled restart: its time "
-                            + planned.at()
-                            + " is too far in the past");
+        if (!begun && isTooLate(d, late)) {
             RequestState.schedule(d, null);
-            return null;
-        }
-        Decision duty = d.seen.lease() == null ? SyncStandbyRelease.request(d, view) : null;
-        if (duty != null) {
-            return duty;
-        }
-        RequestState.schedule(d, null);
-        return matches(d, server, planned.filter()) ? begin(d, planned.filter(), null) : null;
-    }
-
-    // ---- reinitialize
-
-    private static @Nullable Decision reinitialize(
-            DecisionContext d, ClusterView view, boolean fromLeader, long id) {
-        if (d.seen.lease() != null) {
-            return refuse(d, id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
-        }
-        MemberName leader = view.leaderName();
-        if (leader == null) {
-            return refuse(d, id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
-        }
-        if (leader.equals(d.me())) {
-            return refuse(d, id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
-        }
-        Upstream source =
-                fromLeader
-                        ? Upstreams.ofMember(view.member(leader))
-                        : Upstreams.cloneSource(d, view, leader);
-        if (source.isNone()) {
-            return refuse(d, id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
+            return d.pass(
+                    "discarded the scheduled restart: its time %s is too far in the past"
+                            .formatted(planned.at()));
         }
         Decision duty = SyncStandbyRelease.request(d, view);
         if (duty != null) {
             return duty;
         }
-        return d.said(
-                new Decision.Begin(
-                        Rule.REINITIALIZE, new PostgresTask.Reinitialize(source, fromLeader), id));
+        RequestState.schedule(d, null);
+        return matches(server, planned.filter()) ? begin(planned.filter(), null) : null;
     }
 
-    private static Decision remove(DecisionContext d, MemberName name, long id) {
+    /// Whether a scheduled action was missed.
+    public static boolean isTooLate(DecisionContext d, Duration late) {
+        return late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0;
+    }
+
+    // ---- reinitialize
+
+    private @Nullable Decision reinitialize(boolean fromLeader, long id) {
+        MemberName leader = view.leaderName();
+        if (d.seen.lease() != null || d.me().equals(leader)) {
+            return refuse(id, Reason.IS_LEADER, "I am the leader, can not reinitialize");
+        }
+        Upstream source =
+                leader == null || fromLeader
+                        ? Upstreams.ofMember(view.leaderMember())
+                        : Upstreams.cloneSource(d, view, leader);
+        if (source.isNone()) {
+            return refuse(id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
+        }
+        PostgresTask copy = new PostgresTask.Reinitialize(source, fromLeader);
+        Decision duty = SyncStandbyRelease.request(d, view);
+        return duty != null ? duty : d.said(new Decision.Begin(Rule.REINITIALIZE, copy, id));
+    }
+
+    private Decision remove(MemberName name, long id) {
         if (d.seen.lease() == null) {
-            return refuse(d, id, Reason.FAILED, "only the leader can remove a member");
+            return refuse(id, Reason.FAILED, "only the leader can remove a member");
         }
         LeaderState.expires(d, SlotNames.of(name));
-        return done(d, id);
+        return done(id);
     }
 
-    private static Decision refuse(DecisionContext d, long id, Reason reason, String text) {
+    private Decision refuse(long id, Reason reason, String text) {
         return d.said(
                 new Decision.Answer(Rule.REFUSE_REQUEST, id, new Refused(reason, text)), text);
     }
 
-    private static Decision done(DecisionContext d, long id) {
+    private Decision done(long id) {
         return d.said(
                 new Decision.Answer(Rule.ACCEPT_REQUEST, id, new OperatorRequest.Outcome.Done()));
     }

@@ -69,10 +69,7 @@ public record RequestState(
             releasesSyncDuty(d, false);
         } else if (task instanceof PostgresTask.Stop) {
             stopAbandoned(
-                    d,
-                    result instanceof TaskResult.Failed(String why, boolean retry) && !retry
-                            ? why
-                            : null);
+                    d, result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null);
         }
     }
 }

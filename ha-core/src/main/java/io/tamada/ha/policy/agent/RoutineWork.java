@@ -2,7 +2,6 @@ package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -10,17 +9,13 @@ import io.tamada.ha.policy.FailsafePromise;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Situation;
-import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.bootstrap.DuplicateName;
-import io.tamada.ha.policy.election.ElectionRules;
 import io.tamada.ha.policy.lease.FailsafeView;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.standby.FollowerRules;
-import io.tamada.ha.port.PeerClient;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +69,7 @@ public final class RoutineWork {
     /// local copy.
     private static boolean hasSettings(DecisionContext d) {
 
-        return d.seen.store() instanceof StoreAnswer.Seen
+        return d.seen.view() != null
                 || d.memory.cluster.lastHealthy() != null
                 || AgentState.hasRunForTtl(d);
     }
@@ -93,19 +88,19 @@ public final class RoutineWork {
         if (configure != null || last == null) {
             return configure;
         }
-        FailsafePromise promise = d.seen.ping();
-        Map<MemberName, PeerClient.Consent> answers = d.seen.evidence().consents();
+
+        var answers = d.seen.evidence().consents();
         if (answers != null) {
             return CommonRules.advanceSlots(d, FailsafeView.withAnswers(last, answers));
         }
-        return promise != null && promise.untilNanos() - d.seen.now() > 0
-                ? CommonRules.advanceSlots(d, FailsafeView.withRequest(last, promise.ping()))
+        return d.seen.bindingPromise() instanceof FailsafePromise(var ping, _, _)
+                ? CommonRules.advanceSlots(d, FailsafeView.withRequest(last, ping))
                 : null;
     }
 
     private static @Nullable Decision withoutLeader(
             DecisionContext d, ClusterView view, Decision.Hold hold) {
-        if (!ElectionRules.raceLasts(d, ELECTION)) {
+        if (!d.raceLasts(ELECTION)) {
             return null;
         }
         if (d.standbyCluster()
@@ -113,15 +108,13 @@ public final class RoutineWork {
                 && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
             Upstream wanted = d.upstream(view, null);
             Decision follow =
-                    wanted.equals(standby.upstream()) ? null : FollowerRules.repoint(d, wanted);
+                    !wanted.equals(standby.upstream()) ? FollowerRules.repoint(d, wanted) : null;
             if (follow != null) {
                 return follow;
             }
         }
         Decision configure = CommonRules.configureUntilDone(d);
         // The keys of other members may have expired together with the leader key.
-        return configure != null
-                ? configure
-                : CommonRules.slots(d, view, !ElectionRules.raceLasts(d, d.ttl()));
+        return configure != null ? configure : CommonRules.slots(d, view, !d.raceLasts(d.ttl()));
     }
 }

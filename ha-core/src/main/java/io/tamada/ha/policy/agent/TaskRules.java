@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.agent;
 
 import io.tamada.ha.OperatorRequest;
+import io.tamada.ha.OperatorRequest.Outcome.Refused;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
@@ -11,7 +12,6 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.PendingRequest;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.StalledPromotion;
@@ -20,52 +20,42 @@ import io.tamada.ha.policy.leader.SuccessionRules;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StorageRules;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Rules while a background task is running: keep the lease, cancel the task if necessary, and
 /// release the lease as early as is safe.
-public final class TaskRules {
+public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, Duration elapsed) {
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration VERY_SOON = Duration.ofMillis(50);
 
-    public Decision decide(DecisionContext d, Situation.Busy s) {
-        Decision answered = refuseOthers(d, s);
-        if (answered != null) {
-            return answered;
-        }
-        Decision cancel = cancelStalled(d, s);
-        if (cancel != null) {
-            return cancel;
-        }
-        if (d.seen.lease() != null) {
-            return leading(d, s);
-        }
-        return notLeading(d, s);
+    public Decision decide() {
+        return d.first(
+                this::refuseOthers,
+                this::cancelStalled,
+                d.seen.lease() != null ? this::leading : this::notLeading);
     }
 
     /// Only one task runs at a time, so other requests are refused. A forced reinitialize cancels
     /// the task.
-    private static @Nullable Decision refuseOthers(DecisionContext d, Situation.Busy s) {
+    private @Nullable Decision refuseOthers() {
         for (PendingRequest pending : d.seen.requests()) {
             if (pending.request() instanceof OperatorRequest.Reinitialize(boolean force, _)
                     && force
                     && d.seen.lease() == null
-                    && d.anotherLeads(s.view())) {
+                    && d.anotherLeads(view)) {
                 return isCancelled(d)
                         ? null
                         : d.said(new Decision.Cancel(Rule.CANCEL_FOR_REINITIALIZE));
             }
             if (pending.request() instanceof OperatorRequest.Restart
                     || pending.request() instanceof OperatorRequest.Reinitialize) {
-                return d.said(
-                        new Decision.Answer(
-                                Rule.BUSY_WITH_ANOTHER,
-                                pending.id(),
-                                new OperatorRequest.Outcome.Refused(
-                                        OperatorRequest.Reason.BUSY,
-                                        s.task().title() + " already in progress")));
+                var busy =
+                        new Refused(
+                                OperatorRequest.Reason.BUSY, task.title() + " already in progress");
+                return d.said(new Decision.Answer(Rule.BUSY_WITH_ANOTHER, pending.id(), busy));
             }
         }
         return null;
@@ -73,29 +63,28 @@ public final class TaskRules {
 
     /// Cancels stalled work, which is then retried. A copy is cancelled only if its source has left
     /// the cluster, because it may be idle while the source writes a checkpoint.
-    private static @Nullable Decision cancelStalled(DecisionContext d, Situation.Busy s) {
-        Duration unmeasured = d.seen.lease() != null ? s.elapsed() : Duration.ZERO;
+    private @Nullable Decision cancelStalled() {
+        Duration unmeasured = d.seen.lease() != null ? elapsed : Duration.ZERO;
         if (isCancelled(d) || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
             return null;
         }
-        if (s.task() instanceof PostgresTask.CrashRecovery) {
+        if (task instanceof PostgresTask.CrashRecovery) {
             return d.said(new Decision.Cancel(Rule.CRASH_RECOVERY_TOO_SLOW));
         }
         Upstream source =
-                switch (s.task()) {
+                switch (task) {
                     case PostgresTask.Clone clone -> clone.source();
                     case PostgresTask.Reinitialize again -> again.source();
                     default -> Upstream.none();
                 };
-        return source instanceof Upstream.Member(MemberName name, _)
-                        && s.view().member(name) == null
+        return source instanceof Upstream.Member(MemberName name, _) && view.member(name) == null
                 ? d.said(new Decision.Cancel(Rule.COPY_STALLED), name)
                 : null;
     }
 
     // ---- with the lease
 
-    private static Decision leading(DecisionContext d, Situation.Busy s) {
+    private Decision leading() {
         StorageFault storage = StorageRules.fault(d);
         if (storage != null
                 && !storage.answers()
@@ -105,35 +94,22 @@ public final class TaskRules {
             // Waiting for the disk looks like progress, so the task would never end.
             return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
-        // In maintenance mode, only the request allows another promotion if the first attempt
-        // fails.
-        Decision cleared =
-                s.task() instanceof PostgresTask.Promote && !d.paused()
-                        ? LeaderRules.clearWonRequest(d, s.view())
-                        : null;
-        if (cleared != null) {
-            return cleared;
+        if (task instanceof PostgresTask.Promote) {
+            // In maintenance mode, only the request allows another attempt if the first fails.
+            return d.first(
+                    () -> d.paused() ? null : LeaderRules.clearWonRequest(d, view),
+                    () -> StalledPromotion.decide(d, view, d.stalled(Duration.ZERO)),
+                    () -> await(SOON, Rule.KEEPS_LEASE_DURING_TASK));
         }
-        Decision giveWay =
-                s.task() instanceof PostgresTask.Promote
-                        ? StalledPromotion.decide(d, s.view(), d.stalled(Duration.ZERO))
-                        : null;
-        if (giveWay != null) {
-            return giveWay;
+        if (task instanceof PostgresTask.Stop stop && stop.mode() == Stop.Mode.FAST) {
+            Decision early = earlyRelease(d, view, stop);
+            return early != null ? early : d.holdFor(SOON, Rule.STOPS_TO_HAND_OVER, task.title());
         }
-        if (s.task() instanceof PostgresTask.Stop stop
-                && stop.mode() == PostgresTask.Stop.Mode.FAST) {
-            Decision early = earlyRelease(d, s.view(), stop);
-            return early != null
-                    ? early
-                    : d.holdFor(SOON, Rule.STOPS_TO_HAND_OVER, s.task().title());
-        }
+        return await(Duration.ofSeconds(1), Rule.KEEPS_LEASE_DURING_TASK);
+    }
 
-        Duration next = s.task() instanceof PostgresTask.Promote ? SOON : Duration.ofSeconds(1);
-        return d.holdFor(
-                DecisionContext.shorter(next, d.loopWait()),
-                Rule.KEEPS_LEASE_DURING_TASK,
-                s.task().title());
+    private Decision await(Duration atMost, Rule rule) {
+        return d.holdFor(DecisionContext.shorter(atMost, d.loopWait()), rule, task.title());
     }
 
     /// Releases the lease once a standby has the shutdown checkpoint. No commit can be lost after
@@ -143,7 +119,7 @@ public final class TaskRules {
         ControlData.Shutdown shutdown = d.shutdown();
         if (shutdown == null
                 || d.memory.steppingDown == null
-                || stop.reason() == PostgresTask.Stop.Reason.DEMOTE_CLUSTER
+                || stop.reason() == Stop.Reason.DEMOTE_CLUSTER
                 || !d.notYet(Rule.RELEASE_EARLY)) {
             return null;
         }
@@ -160,28 +136,24 @@ public final class TaskRules {
 
     // ---- without the lease
 
-    private static Decision notLeading(DecisionContext d, Situation.Busy s) {
+    private Decision notLeading() {
         if (d.memory.bootstrap.isRunning() || !d.permits(Rule.FENCE_DURING_TASK)) {
-            return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, s.task().title());
+            return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, task.title());
         }
-        if (s.task() instanceof PostgresTask.Promote && !isCancelled(d)) {
+        if (task instanceof PostgresTask.Promote && !isCancelled(d)) {
             RewindState.suspect(d);
             return d.said(new Decision.Cancel(Rule.LOST_LEASE_BEFORE_PROMOTE));
         }
         boolean writable =
-                s.task() instanceof PostgresTask.StartPrimary
-                        || d.seen.postgres().mayAcceptWrites();
+                task instanceof PostgresTask.StartPrimary || d.seen.postgres().mayAcceptWrites();
         // A stop completes by itself, but clients still write during the checkpoint before it.
         boolean stops =
-                s.task() instanceof PostgresTask.Stop
+                task instanceof PostgresTask.Stop
                         && !(d.seen.postgres() instanceof LocalPostgres.Primary);
         if (writable && !stops) {
-            return d.fence(Rule.FENCE_DURING_TASK, s.task().title());
+            return d.fence(Rule.FENCE_DURING_TASK, task.title());
         }
-        return d.holdFor(
-                DecisionContext.shorter(Duration.ofSeconds(1), d.loopWait()),
-                Rule.TASK_RUNS,
-                s.task().title());
+        return await(Duration.ofSeconds(1), Rule.TASK_RUNS);
     }
 
     public static boolean isCancelled(DecisionContext d) {

@@ -28,12 +28,9 @@ public record WaitState(
         boolean stops =
                 d.seen.postgres() instanceof LocalPostgres.Stopping
                         && d.seen.task() instanceof TaskView.Idle;
-        d.memory.waits =
-                new WaitState(
-                        progress ? null : s.waiting,
-                        d.since(s.stopping, stops),
-                        s.unsettled,
-                        d.since(s.nameTaken, DuplicateName.isTaken(d.seen)));
+        Long waiting = progress ? null : s.waiting;
+        Long taken = d.since(s.nameTaken, DuplicateName.isTaken(d.seen));
+        d.memory.waits = new WaitState(waiting, d.since(s.stopping, stops), s.unsettled, taken);
     }
 
     static void waits(DecisionContext d, boolean holds) {

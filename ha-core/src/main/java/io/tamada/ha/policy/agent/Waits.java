@@ -145,12 +145,11 @@ public final class Waits {
                             : seen.postgres() instanceof LocalPostgres.Stopping
                                     ? "the shutdown"
                                     : "recovery";
+            String otherwise = leads ? "" : ", or start over with: tamadactl reinit --force";
             return AlarmCode.NO_PROGRESS.problem(
                     work + " makes no progress",
-                    "check the logs to see what "
-                            + progress.subject()
-                            + " is waiting for"
-                            + (leads ? "" : ", or start over with: tamadactl reinit --force"));
+                    "check the logs to see what %s is waiting for%s"
+                            .formatted(progress.subject(), otherwise));
         }
         return leads
                         && seen.postgres() instanceof LocalPostgres.Starting starting

@@ -9,46 +9,40 @@ import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Situation;
-import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for bootstrapping a cluster and for creating replicas.
-public final class BootstrapRules {
+public record BootstrapRules(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
     /// The data directory is empty or unreadable.
-    public Decision decide(DecisionContext d, Situation.NoData s) {
-        ClusterView view = s.view();
-        if (d.seen.lease() != null && d.notYet(Rule.RELEASE_WITHOUT_DATA)) {
+    public Decision decide(@Nullable String problem) {
+        if (d.mayRelease(Rule.RELEASE_WITHOUT_DATA)) {
             return d.release(Rule.RELEASE_WITHOUT_DATA, null);
         }
-        if (s.problem() != null) {
-            return d.hold(Rule.DATA_UNREADABLE, s.problem());
+        if (problem != null) {
+            return d.hold(Rule.DATA_UNREADABLE, problem);
         }
         if (!d.permits(Rule.CLONE)) {
             return d.hold(Rule.EMPTY_IN_PAUSE);
         }
         if (d.applied(Rule.WIN_BOOTSTRAP)) {
-            return create(d);
+            return create();
         }
         if (view.isLeaderless()
                 && view.initialization() instanceof Initialization.Absent
@@ -58,10 +52,10 @@ public final class BootstrapRules {
             return d.write(
                     Rule.WIN_BOOTSTRAP, new DcsEntry.Initialize(null), Precondition.absent());
         }
-        return cloneOrWait(d, view);
+        return cloneOrWait();
     }
 
-    private static Decision create(DecisionContext d) {
+    private Decision create() {
         BootstrapState.enter(d, BootstrapState.Phase.CREATING);
         StandbyCluster source = d.seen.settings().standbyCluster();
         return source == null
@@ -71,15 +65,17 @@ public final class BootstrapRules {
                         new PostgresTask.Clone(new Upstream.Remote(source), false));
     }
 
-    private static Decision cloneOrWait(DecisionContext d, ClusterView view) {
-        if (d.seen.task() instanceof TaskView.Ended(_, TaskResult.Failed(String problem, _))) {
+    private Decision cloneOrWait() {
+        String problem = d.seen.failureOf(PostgresTask.class);
+        if (problem != null) {
             return d.hold(Rule.CLONE_FAILED, problem);
         }
         MemberName leader = view.leaderName();
         if (leader != null && !leader.equals(d.me())) {
             Upstream source = Upstreams.cloneSource(d, view, leader);
-            if (!source.isNone() && isReady(view.member(leader))) {
-                return d.begin(Rule.CLONE, new PostgresTask.Clone(source, false), name(source));
+            if (!source.isNone() && Upstreams.isRunning(view, leader)) {
+                return d.begin(
+                        Rule.CLONE, new PostgresTask.Clone(source, false), Upstreams.name(source));
             }
         }
         if (d.seen.me().cloneWithoutLeader()
@@ -87,13 +83,13 @@ public final class BootstrapRules {
             return d.begin(
                     Rule.CLONE_WITHOUT_LEADER, new PostgresTask.Clone(Upstream.none(), false));
         }
-        Decision claim = abandonedClaim(d, view);
+        Decision claim = abandonedClaim();
         return claim != null ? claim : d.holdFor(SOON, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     /// The initialize key does not expire if its owner fails during bootstrap. It is deleted after
     /// no member has worked on the bootstrap for one ttl.
-    private static @Nullable Decision abandonedClaim(DecisionContext d, ClusterView view) {
+    private @Nullable Decision abandonedClaim() {
         boolean idle =
                 view.isLeaderless()
                         && view.members().values().stream()
@@ -105,52 +101,37 @@ public final class BootstrapRules {
         return d.hasLasted(BootstrapState.idle(d, claim), d.ttl())
                         && claim != null
                         && d.notYet(Rule.BOOTSTRAP_ABANDONED)
-                ? d.coordinate(
-                        Rule.BOOTSTRAP_ABANDONED,
-                        new CoordinationStep.Delete(DcsKey.INITIALIZE, Precondition.at(claim)))
+                ? d.delete(Rule.BOOTSTRAP_ABANDONED, DcsKey.INITIALIZE, Precondition.at(claim))
                 : null;
     }
 
-    private static boolean isReady(@Nullable MemberStatus leader) {
-        return leader != null && leader.isRunning();
-    }
-
-    private static String name(Upstream source) {
-        return source instanceof Upstream.Member(MemberName name, _)
-                ? name.toString()
-                : "the remote source";
-    }
-
     /// Runs the phases of the bootstrap after this member has acquired the initialize key.
-    public Decision proceed(DecisionContext d, Situation.Bootstrapping s) {
+    public Decision proceed() {
         return switch (d.memory.bootstrap.phase()) {
-            case NONE, CREATING -> interrupted(d);
-            case STARTED -> started(d, s.view());
-            case FINISHED -> finished(d, s.view());
-            case FAILED -> failed(d);
+            case NONE, CREATING -> interrupted();
+            case STARTED -> started();
+            case FINISHED -> finished();
+            case FAILED -> failed();
         };
     }
 
     /// The bootstrap task is not running, and no result was recorded for it.
-    private static Decision interrupted(DecisionContext d) {
+    private Decision interrupted() {
         BootstrapState.enter(d, BootstrapState.Phase.FAILED);
-        return failed(d);
+        return failed();
     }
 
-    private static Decision started(DecisionContext d, ClusterView view) {
+    private Decision started() {
         StandbyCluster source = d.seen.settings().standbyCluster();
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ ->
                     d.begin(Rule.POST_BOOTSTRAP, new PostgresTask.FinishBootstrap());
             case LocalPostgres.Standby _ when source != null -> {
                 BootstrapState.enter(d, BootstrapState.Phase.FINISHED);
-                yield finished(d, view);
+                yield finished();
             }
             case LocalPostgres.Stopped _ when source != null && !d.memory.start.recovering() ->
-                    d.begin(
-                            Rule.START_STANDBY_LEADER,
-                            new PostgresTask.StartStandby(
-                                    new Upstream.Remote(source), true, d.startTimeout()));
+                    d.startStandby(Rule.START_STANDBY_LEADER, new Upstream.Remote(source), true);
             case LocalPostgres.Standby standby when standby.replayPaused() -> {
                 d.because(
                         "recovery is paused at its target: set recovery_target_action to promote, or call pg_wal_replay_resume()");
@@ -162,40 +143,33 @@ public final class BootstrapRules {
             case LocalPostgres.Unresponsive u ->
                     u.elapsed().compareTo(d.startTimeout()) < 0
                             ? d.holdFor(SOON, Rule.UNRESPONSIVE, u.problem())
-                            : interrupted(d);
+                            : interrupted();
             case LocalPostgres.NoData _, LocalPostgres.Stopped _, LocalPostgres.Stopping _ ->
-                    interrupted(d);
+                    interrupted();
         };
     }
 
     /// Publishes the new cluster in the DCS: first the system identifier, then the configuration,
     /// then the leader key.
-    private static Decision finished(DecisionContext d, ClusterView view) {
+    private Decision finished() {
         LocalPostgres.Server server = d.seen.postgres().running();
-        if (server == null || belongsToAnother(d)) {
-            return interrupted(d);
+        if (server == null || belongsToAnother()) {
+            return interrupted();
         }
         if (d.outcome(Rule.BOOTSTRAP_GUARD) instanceof Outcome.OfGuard(boolean ok) && !ok) {
-            return interrupted(d);
+            return interrupted();
         }
         if (d.notYet(Rule.BOOTSTRAP_GUARD)) {
             return d.said(new Decision.Guard(Rule.BOOTSTRAP_GUARD, true));
         }
         if (d.notYet(Rule.BOOTSTRAP_IDENTITY)) {
+            var identity = new DcsEntry.Initialize(server.systemId());
+            Precondition when = unlessFinishedElsewhere(view);
             Decision leftover = view.systemId() == null ? LeftoverKeys.delete(d, view) : null;
-            if (leftover != null) {
-                return leftover;
-            }
-            return d.write(
-                    Rule.BOOTSTRAP_IDENTITY,
-                    new DcsEntry.Initialize(server.systemId()),
-                    unlessFinishedElsewhere(d));
+            return leftover != null ? leftover : d.write(Rule.BOOTSTRAP_IDENTITY, identity, when);
         }
         if (d.applied(Rule.BOOTSTRAP_IDENTITY) && d.notYet(Rule.BOOTSTRAP_CONFIG)) {
-            return d.write(
-                    Rule.BOOTSTRAP_CONFIG,
-                    new DcsEntry.Config(d.seen.ownConfig()),
-                    Precondition.whatever());
+            return d.overwrite(Rule.BOOTSTRAP_CONFIG, new DcsEntry.Config(d.seen.ownConfig()));
         }
         if (d.applied(Rule.BOOTSTRAP_CONFIG) && d.notYet(Rule.BOOTSTRAP_LEAD)) {
             return d.acquire(Rule.BOOTSTRAP_LEAD, LeaseRequest.Mode.TAKE);
@@ -211,10 +185,8 @@ public final class BootstrapRules {
 
     /// Two members can bootstrap at the same time if the first was presumed dead. The first to
     /// finish sets the system identifier.
-    private static Precondition unlessFinishedElsewhere(DecisionContext d) {
-        if (!(d.seen.store() instanceof StoreAnswer.Seen(ClusterView view))) {
-            return Precondition.whatever();
-        }
+    static Precondition unlessFinishedElsewhere(ClusterView view) {
+
         return switch (view.initialization()) {
             case Initialization.Absent() -> Precondition.absent();
             case Initialization.InProgress(Revision claim) -> Precondition.at(claim);
@@ -224,25 +196,19 @@ public final class BootstrapRules {
 
     /// Whether another cluster appeared during the bootstrap, because an operator cleared the key
     /// or a member with data claimed it.
-    private static boolean belongsToAnother(DecisionContext d) {
-        if (!(d.seen.store() instanceof StoreAnswer.Seen(ClusterView view))) {
-            return false;
-        }
-        MemberName leader = view.leaderName();
-        boolean anotherLeads = leader != null && !leader.equals(d.me());
+    private boolean belongsToAnother() {
+
         SystemId mine = d.seen.postgres().systemId();
         SystemId theirs = view.systemId();
-        return anotherLeads || (mine != null && theirs != null && !mine.equals(theirs));
+        return d.anotherLeads(view) || (mine != null && theirs != null && !mine.equals(theirs));
     }
 
-    private static Decision failed(DecisionContext d) {
+    private Decision failed() {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.DiscardBootstrap _, _)) {
             return d.said(new Decision.Exit(Rule.BOOTSTRAP_FAILED, 1));
         }
-        if (d.notYet(Rule.BOOTSTRAP_CANCEL) && !belongsToAnother(d)) {
-            return d.coordinate(
-                    Rule.BOOTSTRAP_CANCEL,
-                    new CoordinationStep.Delete(DcsKey.INITIALIZE, Precondition.whatever()));
+        if (d.notYet(Rule.BOOTSTRAP_CANCEL) && !belongsToAnother()) {
+            return d.delete(Rule.BOOTSTRAP_CANCEL, DcsKey.INITIALIZE, Precondition.whatever());
         }
         return d.begin(Rule.BOOTSTRAP_DISCARD, new PostgresTask.DiscardBootstrap());
     }

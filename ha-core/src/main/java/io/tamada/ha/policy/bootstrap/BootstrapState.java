@@ -51,11 +51,8 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim) {
         boolean ok = result.succeeded();
         if (task instanceof PostgresTask.Initialize) {
             // Recovery from a backup may take longer than the task waits.
-            enter(
-                    d,
-                    ok || result instanceof TaskResult.StillStarting
-                            ? Phase.STARTED
-                            : Phase.FAILED);
+            boolean starts = ok || result instanceof TaskResult.StillStarting;
+            enter(d, starts ? Phase.STARTED : Phase.FAILED);
         } else if (task instanceof PostgresTask.FinishBootstrap) {
             enter(d, ok ? Phase.FINISHED : Phase.FAILED);
         } else if (StartState.isCopy(task) && d.memory.bootstrap.phase == Phase.CREATING) {

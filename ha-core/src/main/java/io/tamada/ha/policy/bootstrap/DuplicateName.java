@@ -1,13 +1,11 @@
 package io.tamada.ha.policy.bootstrap;
 
 import io.tamada.ha.dcs.DcsCapabilities;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.StoreAnswer;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +28,7 @@ public final class DuplicateName {
     /// Whether the member key with this name belongs to another agent. If member keys do not expire
     /// (Kubernetes), the platform keeps names unique.
     public static boolean isForeign(Observation seen) {
-        MemberStatus key =
-                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
-                        ? view.member(seen.me().name())
-                        : null;
+        MemberStatus key = seen.viewOrEmpty().member(seen.me().name());
         Set<String> mine = seen.data().location();
         return key != null
                 && seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE

@@ -49,7 +49,7 @@ public final class InterruptedWorkRules {
     }
 
     private static Decision replaceHalfRewound(DecisionContext d, ClusterView view) {
-        if (d.seen.lease() != null && d.notYet(Rule.RELEASE_CANNOT_START)) {
+        if (d.mayRelease(Rule.RELEASE_CANNOT_START)) {
             return d.release(Rule.RELEASE_CANNOT_START, null);
         }
         Upstream source = Upstreams.authority(d, view, view.leaderName());

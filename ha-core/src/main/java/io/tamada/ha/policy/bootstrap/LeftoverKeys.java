@@ -4,7 +4,6 @@ import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
@@ -26,12 +25,11 @@ final class LeftoverKeys {
         }
         DcsKey key = first(view);
         ClusterState.forgetKeys(d);
-        return key == null
-                ? null
-                : d.coordinate(
-                        Rule.DELETE_LEFTOVER_KEY,
-                        new CoordinationStep.Delete(key, Precondition.whatever()),
-                        key.toString().toLowerCase(Locale.ROOT));
+        if (key == null) {
+            return null;
+        }
+        String name = key.toString().toLowerCase(Locale.ROOT);
+        return d.delete(Rule.DELETE_LEFTOVER_KEY, key, Precondition.whatever(), name);
     }
 
     private static @Nullable DcsKey first(ClusterView view) {

@@ -4,6 +4,8 @@ import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -44,34 +46,26 @@ public final class Candidates {
     /// the last leader, and failsafe members.
     public static Map<MemberName, Peer> allKnownPeers(DecisionContext d, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
-        view.failsafe()
-                .value()
-                .members()
-                .forEach((name, url) -> peers.put(name, new Peer(name, url)));
+        FailsafeList list = view.failsafe().value();
+        list.members().forEach((name, url) -> peers.put(name, new Peer(name, url)));
         ClusterView before = d.memory.cluster.lastHealthy();
         if (before != null) {
-            addAll(peers, before.members().values());
+            peers.putAll(members(d.me(), before));
         }
-        addAll(peers, view.members().values());
+        peers.putAll(members(d.me(), view));
         peers.remove(d.me());
         return peers;
     }
 
     /// Returns the other current members that have a REST API URL.
-    public static Map<MemberName, Peer> members(DecisionContext d, ClusterView view) {
+    public static Map<MemberName, Peer> members(MemberName me, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
-        addAll(peers, view.members().values());
-        peers.remove(d.me());
-        return peers;
-    }
-
-    private static void addAll(Map<MemberName, Peer> peers, Collection<MemberStatus> members) {
-        for (MemberStatus m : members) {
-            String url = m.apiUrl();
-            if (url != null) {
-                peers.put(m.name(), new Peer(m.name(), url));
+        for (MemberStatus m : view.members().values()) {
+            if (m.apiUrl() != null && !m.name().equals(me)) {
+                peers.put(m.name(), new Peer(m.name(), m.apiUrl()));
             }
         }
+        return peers;
     }
 
     static Eligibility eligibility(DecisionContext d, ClusterView view) {
@@ -86,29 +80,17 @@ public final class Candidates {
         return eligibility(d, view).needsQuorum();
     }
 
-    static boolean isOutOfFailsafe(DecisionContext d, ClusterView view, MemberName name) {
-        return eligibility(d, view).isOutOfFailsafe(name);
-    }
-
     static PeerAnswer answerOf(DecisionContext d, MemberName peer) {
         return Objects.requireNonNullElse(d.answerOf(peer), new Silent("not queried"));
     }
 
     /// Checks this member's lag and history, which need no response from a peer.
     static @Nullable String unfit(
-            DecisionContext d, ClusterView view, Lsn mine, int timeline, boolean checkLag) {
-        Timeline on = timeline == 0 ? null : Timeline.of(timeline);
-        Answered me =
-                new Answered(
-                        true,
-                        mine,
-                        on,
-                        d.tags(),
-                        false,
-                        null,
-                        false,
-                        d.seen.data().lineage(),
-                        Set.of());
+            DecisionContext d, ClusterView view, LocalPostgres.Standby local, boolean checkLag) {
+        Lineage lineage = d.seen.data().lineage();
+        Lsn mine = local.position();
+        Timeline on = local.timeline();
+        var me = new Answered(true, mine, on, d.tags(), false, null, false, lineage, Set.of());
         Objection found =
                 checkLag ? eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG)) : null;
         if (found == null && !d.standbyCluster()) {
@@ -132,13 +114,15 @@ public final class Candidates {
             Collection<Peer> peers,
             Lsn mine,
             @Nullable Lsn atLeast) {
+        Lsn position = atLeast == null ? mine : atLeast;
+        long lag = atLeast == null ? d.seen.settings().maximumLagOnFailover() : 0;
+        // The timeline of this primary may not be published yet.
+        int own =
+                d.seen.postgres() instanceof LocalPostgres.Primary p
+                        ? Timelines.number(p.timeline())
+                        : 0;
         Eligibility rules =
-                eligibility(d, view)
-                        .toReplace(
-                                atLeast == null ? mine : atLeast,
-                                atLeast == null ? d.seen.settings().maximumLagOnFailover() : 0,
-                                ownTimeline(d),
-                                d.seen.data().lineage());
+                eligibility(d, view).toReplace(position, lag, own, d.seen.data().lineage());
         Map<MemberName, Answered> good = new TreeMap<>();
         for (Peer peer : peers) {
             PeerAnswer answer = answerOf(d, peer.name());
@@ -153,12 +137,5 @@ public final class Candidates {
                 .sorted(Map.Entry.comparingByValue(Eligibility.BEST_FIRST))
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    /// Returns the timeline of this primary, which may not be published yet; 0 if unknown.
-    private static int ownTimeline(DecisionContext d) {
-        return d.seen.postgres() instanceof LocalPostgres.Primary p && p.server().timeline() != null
-                ? p.server().timeline().value()
-                : 0;
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -37,33 +38,23 @@ final class Comparison {
     private final boolean quorum;
     private final SyncState state;
 
-    /// @param mine the local WAL position
-    /// @param timeline the local timeline; 0 if unknown
     /// @param formerLeader the previous leader, whose priority is ignored at an equal position;
     ///   null if unknown
     Comparison(
             DecisionContext d,
             ClusterView view,
-            Lsn mine,
-            int timeline,
+            LocalPostgres.Standby local,
             @Nullable MemberName formerLeader) {
         this.d = d;
         this.view = view;
-        this.mine = mine;
-        this.timeline = timeline;
+        this.mine = local.position();
+        this.timeline = Timelines.number(local.timeline());
         this.lineage = d.seen.data().lineage();
         this.formerLeader = formerLeader;
         this.rules = Candidates.eligibility(d, view);
         this.sync = rules.isSynchronous();
         this.quorum = rules.needsQuorum();
         this.state = view.sync().value();
-    }
-
-    /// The result of the comparison.
-    sealed interface Verdict {
-        record Best() implements Verdict {}
-
-        record NotBest(String reason) implements Verdict {}
     }
 
     /// How a peer affects this member's candidacy.
@@ -75,13 +66,17 @@ final class Comparison {
         /// The peer has no WAL that this member lacks.
         CONFIRMS,
         /// The peer does not affect the result.
-        OUT
+        OUT;
+
+        Finding because(String sentence) {
+            return new Finding(this, sentence);
+        }
     }
 
     private record Finding(Standing standing, String sentence) {}
 
-    /// @param peers the members to compare with
-    Verdict with(Collection<Peer> peers) {
+    /// Returns why this member is not the best of these; null if it is.
+    @Nullable String objection(Collection<Peer> peers) {
         int votes = !quorum || state.includes(d.me()) ? 0 : -1;
         boolean someoneAhead = false;
         String first = null;
@@ -96,18 +91,13 @@ final class Comparison {
             }
         }
         if (first != null) {
-            return new Verdict.NotBest(first);
+            return first;
         }
         boolean ledLast = state.isLeader(d.me()) && !anotherLedLast();
         if (!quorum || votes >= state.quorum() || (!someoneAhead && ledLast)) {
-            return new Verdict.Best();
+            return null;
         }
-        return new Verdict.NotBest(
-                "only "
-                        + Math.max(votes, 0)
-                        + " of "
-                        + state.quorum()
-                        + " required voters confirm");
+        return "only " + Math.max(votes, 0) + " of " + state.quorum() + " required voters confirm";
     }
 
     /// Whether another member was the leader before it could rewrite `/sync`, which still names
@@ -120,40 +110,32 @@ final class Comparison {
     private Finding finding(MemberName peer) {
         PeerAnswer answer = Candidates.answerOf(d, peer);
         if (!(answer instanceof Answered a)) {
-            return new Finding(
-                    Standing.OUT,
+            return Standing.OUT.because(
                     peer + " " + rules.objections(peer, answer).getFirst().sentence());
         }
         if (!a.inRecovery()) {
-            return new Finding(Standing.GOES_FIRST, peer + " still accepts writes");
+            return Standing.GOES_FIRST.because(peer + " still accepts writes");
         }
         if (has(peer, a, Reason.OTHER_PROMOTION)) {
-            return new Finding(
-                    Standing.OUT, peer + " is on a branch that the cluster has abandoned");
+            return Standing.OUT.because(peer + " is on a branch that the cluster has abandoned");
         }
+        int on = Timelines.number(a.timeline());
         // A member that the keys exclude may still prove that they are outdated.
-        if ((sync || !a.tags().noFailover())
-                && a.timeline() != null
-                && timeline > 0
-                && a.timeline().value() > timeline) {
+        if ((sync || !a.tags().noFailover()) && timeline > 0 && on > timeline) {
             return onNewerTimeline(peer, a);
         }
-        int on = a.timeline() == null ? 0 : a.timeline().value();
+
         if (!(sync && state.includes(peer))
                 && Eligibility.hasDiverged(view.history(), on, a.position())) {
-            return new Finding(
-                    Standing.OUT,
-                    peer
-                            + " has WAL on timeline "
-                            + a.timeline()
-                            + " that is not part of the cluster history");
+            return Standing.OUT.because(
+                    "%s has WAL on timeline %s that is not part of the cluster history"
+                            .formatted(peer, on));
         }
         if (a.watchdogFailed()) {
-            return new Finding(
-                    Standing.OUT, peer + " cannot be promoted: " + Eligibility.obstacles(a));
+            return Standing.OUT.because(peer + " cannot be promoted: " + Eligibility.obstacles(a));
         }
         if (a.position().isZero()) {
-            return new Finding(Standing.OUT, peer + " has no WAL position");
+            return Standing.OUT.because(peer + " has no WAL position");
         }
         if (lineage.excludes(a.lineage(), a.position()) && !a.replaying()) {
             return onOtherBranch(peer, a);
@@ -168,18 +150,17 @@ final class Comparison {
         if (Timelines.isAnnounced(view, a.lineage().timeline())) {
             // The keys are current, so the members that they exclude acknowledged nothing alone.
             if (!isCandidate(peer, a)) {
-                return new Finding(Standing.AHEAD, theirs + "; but it may not be promoted");
+                return Standing.AHEAD.because(theirs + "; but it may not be promoted");
             }
         } else if (a.lineage().isKnown() && !a.hasDiverged() && wouldLoseTooMuch(a)) {
-            return new Finding(
-                    Standing.GOES_FIRST, theirs + "; the DCS may be older than its data");
+            return Standing.GOES_FIRST.because(theirs + "; the DCS may be older than its data");
         }
         if (a.watchdogFailed()) {
-            return new Finding(Standing.AHEAD, theirs + "; but " + Eligibility.obstacles(a));
+            return Standing.AHEAD.because(theirs + "; but " + Eligibility.obstacles(a));
         }
         return has(peer, a, Reason.LAG)
-                ? new Finding(Standing.AHEAD, theirs + "; but it is too far behind to be promoted")
-                : new Finding(Standing.GOES_FIRST, theirs);
+                ? Standing.AHEAD.because(theirs + "; but it is too far behind to be promoted")
+                : Standing.GOES_FIRST.because(theirs);
     }
 
     /// Whether abandoning a later timeline may lose more commits than the replication mode allows.
@@ -192,25 +173,23 @@ final class Comparison {
     /// Positions on different branches say nothing about each other, so the later promotion wins.
     private Finding onOtherBranch(MemberName peer, Answered a) {
         String theirs =
-                peer
-                        + " is on another branch, at "
-                        + a.position()
-                        + " of timeline "
-                        + a.lineage().timeline();
+                "%s is on another branch, at %s of timeline %s"
+                        .formatted(peer, a.position(), a.lineage().timeline());
         if (a.lineage().timeline() < lineage.timeline()) {
             // The election that began the local timeline found every commit acknowledged until
-            // then, and
-            // this peer has confirmed none since. A member outside `/sync` needs direct proof.
+            // then,
+            // and this peer has confirmed none since. A member outside `/sync` needs direct proof.
+
             boolean superseded = state.includes(d.me()) && Timelines.isAnnounced(view, timeline);
-            return new Finding(
-                    superseded ? Standing.CONFIRMS : Standing.AHEAD, theirs + ", which is older");
+            return (superseded ? Standing.CONFIRMS : Standing.AHEAD)
+                    .because(theirs + ", which is older");
         }
         boolean later =
                 BY_TIME.compare(a.lineage().promotions().getLast(), lineage.promotions().getLast())
                         > 0;
         return later && isCandidate(peer, a)
-                ? new Finding(Standing.GOES_FIRST, theirs + ", which began later")
-                : new Finding(Standing.AHEAD, theirs);
+                ? Standing.GOES_FIRST.because(theirs + ", which began later")
+                : Standing.AHEAD.because(theirs);
     }
 
     private boolean mayLead(MemberName peer, Answered a) {
@@ -226,57 +205,38 @@ final class Comparison {
     }
 
     private Finding ahead(MemberName peer, Answered a) {
+        String ahead = peer + " is ahead at " + a.position();
         boolean voter = state.includes(peer);
         boolean mayLead = mayLead(peer, a);
         if (!mayLead && !(quorum && voter)) {
-            return new Finding(
-                    Standing.OUT,
-                    peer + " is ahead at " + a.position() + " but may not be promoted");
+            return Standing.OUT.because(ahead + " but may not be promoted");
         }
         if (a.timeline() != null && a.timeline().value() < timeline) {
             // The local timeline starts before the peer's position, so the peer has WAL on an
             // abandoned branch. It waits for this member, so waiting for it would deadlock. The DCS
             // may not show the new timeline yet.
-            return new Finding(
-                    Standing.AHEAD,
-                    peer
-                            + " is ahead at "
-                            + a.position()
-                            + ", but on timeline "
-                            + a.timeline()
-                            + ", past the point where the cluster left that timeline");
+            return Standing.AHEAD.because(
+                    "%s, but on timeline %s, past the point where the cluster left that timeline"
+                            .formatted(ahead, a.timeline()));
         }
         if (has(peer, a, Reason.NOT_SYNCHRONOUS)) {
-            return new Finding(
-                    Standing.OUT,
-                    peer + " is ahead at " + a.position() + " but is not a synchronous standby");
+            return Standing.OUT.because(ahead + " but is not a synchronous standby");
         }
         if (sync && state.isLeader(peer)) {
-            return new Finding(
-                    Standing.AHEAD, peer + " is the former leader and is ahead at " + a.position());
+            return Standing.AHEAD.because(
+                    peer + " is the former leader and is ahead at " + a.position());
         }
         if (quorum && !mayLead) {
-            return new Finding(
-                    Standing.AHEAD,
-                    peer
-                            + " is ahead at "
-                            + a.position()
-                            + ", may not be promoted, and does not vote");
+            return Standing.AHEAD.because(ahead + ", may not be promoted, and does not vote");
         }
-        return new Finding(
-                Standing.GOES_FIRST,
-                "Wal position of "
-                        + peer
-                        + " is ahead of my wal position: "
-                        + a.position()
-                        + " versus "
-                        + mine);
+        return Standing.GOES_FIRST.because(
+                "Wal position of %s is ahead of my wal position: %s versus %s"
+                        .formatted(peer, a.position(), mine));
     }
 
     private Finding notAhead(MemberName peer, Answered a) {
         if (a.replaying()) {
-            return new Finding(
-                    Standing.OUT,
+            return Standing.OUT.because(
                     peer + " is still replaying its local WAL and may be past " + a.position());
         }
         boolean equal = a.position().equals(mine);
@@ -286,24 +246,17 @@ final class Comparison {
         boolean appointed = request != null && d.me().equals(request.target());
         if (isCandidate(peer, a) && equal && theirs > myPriority && !appointed) {
             return peer.equals(formerLeader)
-                    ? new Finding(
-                            Standing.CONFIRMS,
+                    ? Standing.CONFIRMS.because(
                             peer + " has a higher priority but is the former leader")
-                    : new Finding(
-                            Standing.GOES_FIRST,
-                            peer
-                                    + " has equally tolerable WAL position and priority "
-                                    + theirs
-                                    + ", while this node has priority "
-                                    + myPriority);
+                    : Standing.GOES_FIRST.because(
+                            "%s has equally tolerable WAL position and priority %s, while this node has priority %s"
+                                    .formatted(peer, theirs, myPriority));
         }
-        return new Finding(
-                Standing.CONFIRMS,
-                peer
-                        + (equal
-                                ? " is at the same position: " + mine
-                                : " is behind: " + a.position())
-                        + (equal ? "" : ", the local position is " + mine)
-                        + (mayLead(peer, a) ? "" : "; it may not be promoted"));
+        String where =
+                equal
+                        ? " is at the same position: "
+                        : " is behind: " + a.position() + ", the local position is ";
+        return Standing.CONFIRMS.because(
+                peer + where + mine + (mayLead(peer, a) ? "" : "; it may not be promoted"));
     }
 }

@@ -1,10 +1,8 @@
 package io.tamada.ha.policy.election;
 
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.DecisionContext;
-import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ public record ElectionState(
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             positionIsFinal(d, null);
         }
-        if (d.seen.store() instanceof StoreAnswer.Seen(ClusterView view) && !view.isLeaderless()) {
+        if (!d.seen.viewOrEmpty().isLeaderless()) {
             racesSince(d, null);
         }
     }

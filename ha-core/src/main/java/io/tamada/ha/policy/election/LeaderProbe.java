@@ -32,15 +32,11 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
         if (last == null || left == null || left.isPositive()) {
             return null;
         }
-        Peer leader = Candidates.members(d, view).get(last.holder());
+        Peer leader = Candidates.members(d.me(), view).get(last.holder());
         Decision request = leader == null ? null : d.askMissing(Rule.PROBE_LEADER, List.of(leader));
         if (request == null) {
-            ClusterState.probed(
-                    d,
-                    new LeaderProbe(
-                            last.holder(),
-                            d.seen.now(),
-                            d.answerOf(last.holder()) instanceof PeerAnswer.Silent));
+            boolean unreachable = d.answerOf(last.holder()) instanceof PeerAnswer.Silent;
+            ClusterState.probed(d, new LeaderProbe(last.holder(), d.seen.now(), unreachable));
         }
         return request;
     }

@@ -28,7 +28,7 @@ public final class LivePeers {
     private LivePeers() {}
 
     public static Duration limit(DecisionContext d) {
-        return DecisionContext.shorter(WAIT_MAX, d.seen.settings().timings().retryTimeout());
+        return DecisionContext.shorter(WAIT_MAX, d.retryTimeout());
     }
 
     /// Returns the members that the best responding candidate still waits for. In synchronous mode
@@ -42,14 +42,14 @@ public final class LivePeers {
             @Nullable MemberName formerLeader,
             Set<MemberName> rivals) {
         Set<MemberName> awaited = new TreeSet<>();
-        if (!ElectionRules.raceLasts(d, d.startTimeout())) {
+        if (!d.raceLasts(d.startTimeout())) {
             peers.stream()
                     .map(Peer::name)
                     .filter(name -> rivals.contains(name) && !hasShownAllWal(d, name))
                     .forEach(awaited::add);
         }
         boolean safe = Candidates.syncActive(d, view) && !d.memory.lease.isDoubted();
-        if (!safe && !ElectionRules.raceLasts(d, limit(d))) {
+        if (!safe && !d.raceLasts(limit(d))) {
             unanswered(d, view, peers)
                     .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
                     .map(MemberStatus::name)

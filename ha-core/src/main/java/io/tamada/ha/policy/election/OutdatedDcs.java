@@ -2,7 +2,6 @@ package io.tamada.ha.policy.election;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -49,11 +48,11 @@ public final class OutdatedDcs {
         };
     }
 
-    /// Whether the last server on this data was a primary, and none has recovered on it since.
-    public static boolean isPrimaryData(LocalPostgres.Stopped stopped) {
-        ControlData control = stopped.control();
-        return control != null
-                && control.state().wasPrimary()
+    /// Whether no server runs, the last one was a primary, and none has recovered since.
+    public static boolean isPrimaryData(LocalPostgres postgres) {
+        return postgres instanceof LocalPostgres.Stopped stopped
+                && stopped.control() != null
+                && stopped.control().state().wasPrimary()
                 && !stopped.standbySignal()
                 && !stopped.backupLabel();
     }
@@ -113,7 +112,7 @@ public final class OutdatedDcs {
         Set<MemberName> unheard = new TreeSet<>();
         if (!isOutdated(d, view)
                 || (mine != null && mine.equals(known.ledTimeline()))
-                || !(promised || Candidates.isOutOfFailsafe(d, view, d.me()))) {
+                || !(promised || Candidates.eligibility(d, view).isOutOfFailsafe(d.me()))) {
             return unheard;
         }
         unheard.addAll(Candidates.allKnownPeers(d, view).keySet());
@@ -149,6 +148,6 @@ public final class OutdatedDcs {
     private static boolean hasNoData(DecisionContext d, MemberName name) {
         return d.answerOf(name) instanceof PeerAnswer.Silent silent
                 && silent.withoutData()
-                && ElectionRules.raceLasts(d, d.ttl().multipliedBy(2));
+                && d.raceLasts(d.ttl().multipliedBy(2));
     }
 }

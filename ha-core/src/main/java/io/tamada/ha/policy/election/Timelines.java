@@ -1,7 +1,6 @@
 package io.tamada.ha.policy.election;
 
 import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -50,12 +49,9 @@ public final class Timelines {
             return d.holdFor(SOON, Rule.TIMELINE_NOT_RESERVED);
         }
         Timeline next = Timeline.of(Math.max(used, reserved(view)) + 1);
-        return d.write(
-                Rule.RESERVE_TIMELINE,
-                new DcsEntry.Status(
-                        view.status().withReservation(new ClusterStatus.Reservation(next, d.me()))),
-                Precondition.whatever(),
-                next);
+        ClusterStatus status =
+                view.status().withReservation(new ClusterStatus.Reservation(next, d.me()));
+        return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
     }
 
     /// Returns the numbers between the standby's timeline and the reserved one.
@@ -118,5 +114,10 @@ public final class Timelines {
             all.add(leader.timeline());
         }
         return all;
+    }
+
+    /// Returns 0 for an unknown timeline.
+    public static int number(@Nullable Timeline timeline) {
+        return timeline == null ? 0 : timeline.value();
     }
 }

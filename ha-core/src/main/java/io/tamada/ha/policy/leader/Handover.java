@@ -78,9 +78,7 @@ public final class Handover {
     private static boolean isOverdue(DecisionContext d, SteppingDown down) {
         return down.maxGap() != null
                 ? d.hasElapsed(down.sinceNanos(), down.maxGap())
-                : d.hasElapsed(
-                        Objects.requireNonNull(down.stoppedAtNanos()),
-                        d.seen.settings().timings().retryTimeout());
+                : d.hasElapsed(Objects.requireNonNull(down.stoppedAtNanos()), d.retryTimeout());
     }
 
     private static Decision rollBack(

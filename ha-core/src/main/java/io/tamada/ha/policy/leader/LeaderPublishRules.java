@@ -1,7 +1,6 @@
 package io.tamada.ha.policy.leader;
 
 import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lineage;
@@ -29,23 +28,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Rules for publishing the timeline history, WAL positions and failsafe list. The leader writes
 /// each key only when it changes.
-final class LeaderPublishRules {
+record LeaderPublishRules(DecisionContext d, ClusterView view) {
 
     private static final DateTimeFormatter WHEN =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSxxx");
 
-    private LeaderPublishRules() {}
-
-    static @Nullable Decision of(DecisionContext d, ClusterView view) {
-        TimelineHistory history = history(d, view);
+    @Nullable Decision decide() {
+        TimelineHistory history = history();
         if (history != null && !history.equals(view.history()) && d.notYet(Rule.PUBLISH_HISTORY)) {
-            return d.write(
-                    Rule.PUBLISH_HISTORY, new DcsEntry.History(history), Precondition.whatever());
+            return d.overwrite(Rule.PUBLISH_HISTORY, new DcsEntry.History(history));
         }
-        ClusterStatus status = status(d, view);
+        ClusterStatus status = status();
         if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
-            return d.write(
-                    Rule.PUBLISH_STATUS, new DcsEntry.Status(status), Precondition.whatever());
+            return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));
         }
         return FailsafeListRules.keep(d, view);
     }
@@ -53,16 +48,15 @@ final class LeaderPublishRules {
     // ---- history
 
     /// Returns the history to publish; null if there is no change.
-    private static @Nullable TimelineHistory history(DecisionContext d, ClusterView view) {
+    private @Nullable TimelineHistory history() {
         if (d.seen.postgres() instanceof LocalPostgres.Standby s && d.standbyCluster()) {
             return asFollowed(view.history(), s);
         }
-        if (!(d.seen.postgres() instanceof LocalPostgres.Primary p)
-                || p.server().timeline() == null) {
+        if (!(d.seen.postgres() instanceof LocalPostgres.Primary p) || p.timeline() == null) {
             return null;
         }
         TimelineHistory stored = view.history();
-        int timeline = p.server().timeline().value();
+        int timeline = p.timeline().value();
         if (timeline == 1) {
             return stored == null || stored.isEmpty() ? null : TimelineHistory.EMPTY;
         }
@@ -75,7 +69,7 @@ final class LeaderPublishRules {
                         || OutdatedDcs.isSame(stored.last(), p.history().last()))) {
             return null;
         }
-        return p.history() == null ? null : annotated(d, p.history(), stored);
+        return p.history() == null ? null : annotated(p.history(), stored);
     }
 
     /// A standby cluster follows the timelines of its source. Its own later history was abandoned
@@ -84,18 +78,16 @@ final class LeaderPublishRules {
     private static @Nullable TimelineHistory asFollowed(
             @Nullable TimelineHistory stored, LocalPostgres.Standby leader) {
         Timeline now = leader.server().timeline();
-        return stored == null || now == null || !leader.isStreaming()
-                ? null
-                : new TimelineHistory(
-                        stored.switches().stream()
-                                .filter(s -> s.parent().value() < now.value())
-                                .toList());
+        if (stored == null || now == null || !leader.isStreaming()) {
+            return null;
+        }
+        return new TimelineHistory(
+                stored.switches().stream().filter(s -> s.parent().isBefore(now)).toList());
     }
 
     /// Adds the details that only the DCS has to the server's history: the time of each switch and
     /// the promoted member.
-    private static TimelineHistory annotated(
-            DecisionContext d, TimelineHistory local, @Nullable TimelineHistory stored) {
+    private TimelineHistory annotated(TimelineHistory local, @Nullable TimelineHistory stored) {
         List<TimelineHistory.Switch> lines = new ArrayList<>();
         for (TimelineHistory.Switch line : local.switches()) {
             boolean newest = line.equals(local.last());
@@ -110,10 +102,8 @@ final class LeaderPublishRules {
                             line.parent(), line.at(), line.reason(), time, leader));
         }
         int most = d.seen.settings().maxTimelinesHistory();
-        return new TimelineHistory(
-                most > 0 && lines.size() > most
-                        ? lines.subList(lines.size() - most, lines.size())
-                        : lines);
+        int dropped = most > 0 ? Math.max(0, lines.size() - most) : 0;
+        return new TimelineHistory(lines.subList(dropped, lines.size()));
     }
 
     private static TimelineHistory.@Nullable Switch known(
@@ -122,14 +112,14 @@ final class LeaderPublishRules {
             return null;
         }
         return stored.switches().stream()
-                .filter(s -> s.parent().equals(line.parent()) && s.at().equals(line.at()))
+                .filter(s -> OutdatedDcs.isSame(s, line))
                 .findFirst()
                 .orElse(null);
     }
 
     // ---- status
 
-    private static @Nullable ClusterStatus status(DecisionContext d, ClusterView view) {
+    private @Nullable ClusterStatus status() {
         Lsn position =
                 switch (d.seen.postgres()) {
                     case LocalPostgres.Primary p -> p.position();
@@ -161,11 +151,11 @@ final class LeaderPublishRules {
                 });
         LostSlots.mark(d, view, server, slots);
         slots.put(SlotNames.of(d.me()), position);
-        return new ClusterStatus(position, slots, retained(d, view), lineage, null);
+        return new ClusterStatus(position, slots, retained(), lineage, null);
     }
 
     /// Returns the slots of members seen within `member_slots_ttl`, excluding permanent slots.
-    private static Set<String> retained(DecisionContext d, ClusterView view) {
+    private Set<String> retained() {
         long ttl = d.seen.settings().memberSlotsTtl().toNanos();
         if (ttl == 0) {
             return Set.of();
@@ -176,10 +166,8 @@ final class LeaderPublishRules {
                 .filter(m -> !m.tags().noStream())
                 .forEach(m -> seen.put(SlotNames.of(m.name()), d.seen.now()));
         seen.values().removeIf(at -> d.seen.now() - at > ttl);
-        seen.keySet()
-                .removeIf(name ->
-                        d.seen.settings().permanentSlots().get(name)
-                                instanceof SlotDefinition.Physical);
+        Map<String, SlotDefinition> permanent = d.seen.settings().permanentSlots();
+        seen.keySet().removeIf(name -> permanent.get(name) instanceof SlotDefinition.Physical);
         LeaderState.retains(d, seen);
         return seen.keySet();
     }

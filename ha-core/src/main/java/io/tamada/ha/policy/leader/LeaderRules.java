@@ -1,12 +1,15 @@
 package io.tamada.ha.policy.leader;
 
+import static io.tamada.ha.policy.leader.SteppingDown.Why.FAILED_POSTGRES;
+
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
@@ -14,7 +17,6 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.election.ElectionRules;
@@ -31,13 +33,15 @@ import io.tamada.ha.policy.sync.SyncStep;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for the lease holder with a running server: promote, maintain the cluster state, switch
 /// over or step down.
-public final class LeaderRules {
+public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) {
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration PROMOTE_LIMIT = Duration.ofSeconds(60);
@@ -47,26 +51,19 @@ public final class LeaderRules {
     private static final int PROMOTIONS_MAX = 3;
 
     public static final PostgresTask STOP_IMMEDIATELY =
-            new PostgresTask.Stop(
-                    PostgresTask.Stop.Mode.IMMEDIATE,
-                    false,
-                    Duration.ofSeconds(5),
-                    PostgresTask.Stop.Reason.DEMOTION);
+            new Stop(Stop.Mode.IMMEDIATE, false, Duration.ofSeconds(5), Stop.Reason.DEMOTION);
 
     private static final Duration LOGIN_AGAIN = Duration.ofSeconds(2);
 
-    private final SwitchoverRules switchover = new SwitchoverRules();
-    private final SyncRules sync = new SyncRules();
-
-    public @Nullable Decision decide(DecisionContext d, Situation.Leading s) {
+    public @Nullable Decision decide() {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary p ->
                     d.standbyCluster() && d.permits(Rule.DEMOTE_CLUSTER)
-                            ? demoteCluster(d)
-                            : primary(d, s, p);
-            case LocalPostgres.Standby standby -> standby(d, s, standby);
-            case LocalPostgres.Starting starting -> starting(d, s, starting);
-            case LocalPostgres.Unresponsive u -> unresponsive(d, s, u);
+                            ? demoteCluster()
+                            : primary(p);
+            case LocalPostgres.Standby standby -> standby(standby);
+            case LocalPostgres.Starting starting -> starting(starting);
+            case LocalPostgres.Unresponsive u -> unresponsive(u);
             case LocalPostgres.Stopping _ -> d.holdFor(Duration.ofMillis(200), Rule.LEADER_STOPS);
             case LocalPostgres.NoData _, LocalPostgres.Stopped _ ->
                     d.holdFor(SOON, Rule.LEADER_STOPS);
@@ -75,15 +72,12 @@ public final class LeaderRules {
 
     // ---- primary
 
-    private @Nullable Decision primary(
-            DecisionContext d, Situation.Leading s, LocalPostgres.Primary p) {
+    private @Nullable Decision primary(LocalPostgres.Primary p) {
         SteppingDown.end(d);
-        Decision guard = guarded(d);
-        if (guard != null) {
-            return guard;
-        }
-        Decision storage = StorageRules.handOver(d, s.view(), p.position());
-        return storage != null ? storage : switchover.decide(d, s.view(), p.position());
+        return d.firstIfAny(
+                () -> guarded(d),
+                () -> StorageRules.handOver(d, view, p.position()),
+                () -> SwitchoverRules.decide(d, view, p.position()));
     }
 
     /// Activates fencing before a server is promoted or started as a primary. If a watchdog is
@@ -101,7 +95,7 @@ public final class LeaderRules {
             return null;
         }
         if (d.seen.postgres().mayAcceptWrites()) {
-            return stepDown(d, SteppingDown.Why.FAILED_POSTGRES, Rule.DEMOTE_WITHOUT_WATCHDOG);
+            return stepDown(d, FAILED_POSTGRES, Rule.DEMOTE_WITHOUT_WATCHDOG);
         }
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
     }
@@ -113,26 +107,20 @@ public final class LeaderRules {
     }
 
     /// The cluster was reconfigured as a standby cluster.
-    private static Decision demoteCluster(DecisionContext d) {
+    private Decision demoteCluster() {
         RewindState.suspect(d);
-        return d.begin(
-                Rule.DEMOTE_CLUSTER,
-                new PostgresTask.Stop(
-                        PostgresTask.Stop.Mode.FAST,
-                        true,
-                        null,
-                        PostgresTask.Stop.Reason.DEMOTE_CLUSTER));
+        var stop = new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER);
+        return d.begin(Rule.DEMOTE_CLUSTER, stop);
     }
 
     // ---- standby
 
-    private @Nullable Decision standby(
-            DecisionContext d, Situation.Leading s, LocalPostgres.Standby standby) {
+    private @Nullable Decision standby(LocalPostgres.Standby standby) {
         if (d.standbyCluster()) {
-            return standbyLeader(d, s, standby);
+            return standbyLeader(standby);
         }
         if (d.paused()) {
-            FailoverRequest request = ElectionRules.dueRequest(s.view(), d);
+            FailoverRequest request = ElectionRules.dueRequest(view, d);
             boolean asked =
                     (request != null && d.me().equals(request.target()))
                             || d.memory.election.wonRequest() != null;
@@ -140,53 +128,37 @@ public final class LeaderRules {
                 return d.release(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, null);
             }
         }
-        if (d.seen.task()
-                instanceof
-                TaskView.Ended(
-                        PostgresTask.Promote _,
-                        TaskResult.Failed(String problem, boolean retry))) {
-            if (d.memory.leader.failedPromotions() >= PROMOTIONS_MAX) {
+        if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)
+                && result instanceof TaskResult.Failed(String problem, boolean retry)) {
+            int failures = d.memory.leader.failedPromotions();
+            if (failures >= PROMOTIONS_MAX) {
                 ElectionState.staysOut(d, true);
-                return stepDown(
-                        d,
-                        SteppingDown.Why.FAILED_POSTGRES,
-                        Rule.CANNOT_PROMOTE,
-                        d.memory.leader.failedPromotions(),
-                        problem);
+                return stepDown(d, FAILED_POSTGRES, Rule.CANNOT_PROMOTE, failures, problem);
             }
-            return retry
-                    ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem)
-                    : giveUp(d, s.view(), problem);
+            return retry ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem) : giveUp(problem);
         }
         if (d.memory.election.staysOutAt(d.seen.now())) {
-            return giveUp(d, s.view(), "pre_promote");
+            return giveUp("pre_promote");
         }
-        Duration left = s.lease().remainingAt(d.seen.now());
+        Duration left = lease.remainingAt(d.seen.now());
         if (left.compareTo(LeaseMargins.promotion(d.ttl())) < 0) {
             return d.holdFor(SOON, Rule.LEASE_TOO_SHORT_TO_PROMOTE, left.toMillis());
         }
-        Decision guard = guarded(d);
-        if (guard != null) {
-            return guard;
-        }
-        Decision prepare = Timelines.reserve(d, s.view(), standby);
-        if (prepare == null) {
-            prepare = sync.beforePromotion(d, s.view());
-        }
-        if (prepare != null) {
-            return prepare;
-        }
-        RewindState.trust(d);
+        return d.first(
+                () -> guarded(d),
+                () -> Timelines.reserve(d, view, standby),
+                new SyncRules(d, view)::beforePromotion,
+                () -> promote(Timelines.skipped(view, standby)));
+    }
 
-        return d.begin(
-                Rule.PROMOTE,
-                new PostgresTask.Promote(
-                        s.lease(), PROMOTE_LIMIT, Timelines.skipped(s.view(), standby)));
+    private Decision promote(List<Timeline> skipped) {
+        RewindState.trust(d);
+        return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
     /// After an earlier attempt the server may have a pending promotion request, so `/sync` is not
     /// restored.
-    private static Decision giveUp(DecisionContext d, ClusterView view, String problem) {
+    private Decision giveUp(String problem) {
         Decision restore =
                 d.memory.leader.failedPromotions() == 1
                         ? StalledPromotion.restoreSyncKey(d, view)
@@ -195,10 +167,9 @@ public final class LeaderRules {
     }
 
     /// Leads a standby cluster by streaming from the remote source.
-    private @Nullable Decision standbyLeader(
-            DecisionContext d, Situation.Leading s, LocalPostgres.Standby standby) {
-        StarvedStandby.repair(d, s.view(), null);
-        Upstream wanted = d.upstream(s.view(), d.me());
+    private @Nullable Decision standbyLeader(LocalPostgres.Standby standby) {
+        StarvedStandby.repair(d, view, null);
+        Upstream wanted = d.upstream(view, d.me());
         if (!wanted.equals(standby.upstream()) || !d.memory.leader.isStandbyLeader()) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
             LeaderState.followsSource(d, tried instanceof Outcome.OfOrder(OrderResult.Done _));
@@ -213,29 +184,27 @@ public final class LeaderRules {
             }
         }
         // Handle a switchover first: data that cannot be repaired here needs another leader.
-        Decision request = switchover.decide(d, s.view(), standby.position());
-        return request != null ? request : RewindRules.decide(d, s.view(), null);
+        Decision request = SwitchoverRules.decide(d, view, standby.position());
+        return request != null ? request : RewindRules.decide(d, view, null);
     }
 
     // ---- starting or unresponsive
 
-    private Decision starting(
-            DecisionContext d, Situation.Leading s, LocalPostgres.Starting starting) {
-        Decision storage = StorageRules.handOver(d, s.view(), s.view().status().optime());
+    private Decision starting(LocalPostgres.Starting starting) {
+        Decision storage = StorageRules.handOver(d, view, view.status().optime());
         if (storage != null) {
             return storage;
         }
         // The timeout of a restart request is absolute. Otherwise only time without progress
         // counts.
         Duration requested = d.memory.start.timeout();
+        Duration configured = d.seen.settings().primaryStartTimeout();
         Duration left =
                 requested != null
                         ? requested.minus(starting.elapsed())
-                        : d.seen.settings()
-                                .primaryStartTimeout()
-                                .minus(d.stalled(starting.elapsed()));
+                        : configured.minus(d.stalled(starting.elapsed()));
         if (!d.permits(Rule.START_TOO_SLOW) || left.isPositive()) {
-            Decision request = switchover.decide(d, s.view(), s.view().status().optime());
+            Decision request = SwitchoverRules.decide(d, view, view.status().optime());
             return request != null
                     ? request
                     : d.holdFor(SOON, Rule.STILL_STARTING, left.toSeconds());
@@ -243,40 +212,30 @@ public final class LeaderRules {
         boolean stalled =
                 d.seen.health().progress() != null
                         && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
-        return failOver(d, s.view(), Rule.START_TOO_SLOW, stalled && !starting.standby());
+        return failOver(d, view, Rule.START_TOO_SLOW, stalled && !starting.standby());
     }
 
-    private Decision unresponsive(
-            DecisionContext d, Situation.Leading s, LocalPostgres.Unresponsive u) {
-        Decision storage = StorageRules.handOver(d, s.view(), s.view().status().optime());
-        if (storage != null) {
-            return storage;
-        }
-        Decision first =
-                u.wasPrimary()
-                        ? guarded(d)
-                        : d.standbyCluster()
-                                ? null
-                                : StalledPromotion.decide(d, s.view(), u.elapsed());
-        if (first == null) {
-            first = switchover.decide(d, s.view(), s.view().status().optime());
-        }
+    private Decision unresponsive(LocalPostgres.Unresponsive u) {
         // Every probe is a login attempt, and the server logs each rejected one.
         Duration pause =
                 ConnectionRules.mayNeedOtherSettings(d.seen)
                         ? DecisionContext.shorter(LOGIN_AGAIN, d.loopWait())
                         : SOON;
-        return first != null ? first : d.holdFor(pause, Rule.UNRESPONSIVE, u.problem());
+        boolean promotes = !u.wasPrimary() && !d.standbyCluster();
+        return d.first(
+                () -> StorageRules.handOver(d, view, view.status().optime()),
+                () -> u.wasPrimary() ? guarded(d) : null,
+                () -> promotes ? StalledPromotion.decide(d, view, u.elapsed()) : null,
+                () -> SwitchoverRules.decide(d, view, view.status().optime()),
+                () -> d.holdFor(pause, Rule.UNRESPONSIVE, u.problem()));
     }
 
     /// @param orRestart whether to restart instead of waiting if no member can take over
     public static Decision failOver(
             DecisionContext d, ClusterView view, Rule rule, boolean orRestart) {
-        Lsn last = view.status().optime();
-        return switch (SuccessionRules.ask(d, view, null, null, false, last, null)) {
+        return switch (SuccessionRules.anyNear(d, view, view.status().optime())) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ ->
-                    stepDown(d, SteppingDown.Why.FAILED_POSTGRES, rule);
+            case SuccessionRules.Answer.Yes _ -> stepDown(d, FAILED_POSTGRES, rule);
             case SuccessionRules.Answer.No(String reason) when !orRestart ->
                     d.holdFor(SOON, Rule.NO_SUCCESSOR, reason);
             case SuccessionRules.Answer.No(String reason) -> {
@@ -289,32 +248,26 @@ public final class LeaderRules {
     // ---- every cycle
 
     /// The routine work of a leader in every HA cycle, if no other rule applies.
-    public Decision routine(DecisionContext d, Situation.Leading s) {
-        ClusterView view = s.view();
-        Decision cleared = clearWonRequest(d, view);
-        if (cleared != null) {
-            return cleared;
-        }
-        if (view.config() == null
-                && d.notYet(Rule.RESTORE_CONFIG)
-                && !d.seen.ownConfig().root().isEmpty()) {
-            return d.write(
-                    Rule.RESTORE_CONFIG,
-                    new DcsEntry.Config(d.seen.ownConfig()),
-                    Precondition.whatever());
-        }
-        Decision duty = CommonRules.perform(d, view);
-        if (duty != null) {
-            return duty;
-        }
-        if (d.seen.postgres() instanceof LocalPostgres.Primary p) {
-            return primaryRoutine(d, view, p);
-        }
-        Decision publication = LeaderPublishRules.of(d, view);
-        return publication != null ? publication : d.hold(Rule.LEADS_STANDBY_CLUSTER);
+    public Decision routine() {
+        return d.first(
+                () -> clearWonRequest(d, view),
+                this::restoreConfig,
+                () -> CommonRules.perform(d, view),
+                () ->
+                        d.seen.postgres() instanceof LocalPostgres.Primary p
+                                ? primaryRoutine(p)
+                                : new LeaderPublishRules(d, view).decide(),
+                () -> d.hold(Rule.LEADS_STANDBY_CLUSTER));
     }
 
-    private Decision primaryRoutine(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+    private @Nullable Decision restoreConfig() {
+        boolean lost = view.config() == null && !d.seen.ownConfig().root().isEmpty();
+        return lost && d.notYet(Rule.RESTORE_CONFIG)
+                ? d.overwrite(Rule.RESTORE_CONFIG, new DcsEntry.Config(d.seen.ownConfig()))
+                : null;
+    }
+
+    private Decision primaryRoutine(LocalPostgres.Primary p) {
         if (!p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)) {
             return d.operate(Rule.CHECKPOINT_AFTER_PROMOTE, new PostgresOrder.StartCheckpoint());
         }
@@ -322,18 +275,14 @@ public final class LeaderRules {
         if (withdrawn != null) {
             return withdrawn;
         }
-        SyncStep next = sync.next(d, view, p);
-        Decision synchronous = sync.decide(d, view, next);
-        if (synchronous != null) {
-            return synchronous;
-        }
-        Decision publication = LeaderPublishRules.of(d, view);
-        if (publication != null) {
-            return publication;
-        }
+        SyncRules sync = new SyncRules(d, view);
+        SyncStep next = sync.next(p);
         // Run the next cycle sooner while confirmations are pending.
         boolean unsettled = !p.checkpointed() || !(next instanceof SyncStep.Settled);
-        return unsettled ? d.holdFor(Duration.ofSeconds(1), Rule.LEADS) : d.hold(Rule.LEADS);
+        return d.first(
+                () -> sync.decide(next),
+                new LeaderPublishRules(d, view)::decide,
+                () -> d.holdFor(unsettled ? Duration.ofSeconds(1) : d.loopWait(), Rule.LEADS));
     }
 
     /// Clears the request under which this member acquired the lease, but not a newer one.

@@ -35,12 +35,9 @@ public record LeaderState(
         } else if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             d.memory.leader = new LeaderState(0, null, false, s.slotsSeen);
         } else if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)) {
-            d.memory.leader =
-                    new LeaderState(
-                            s.failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0),
-                            result.succeeded() ? null : s.syncBeforeClaim,
-                            s.isStandbyLeader,
-                            s.slotsSeen);
+            int failed = s.failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0);
+            SyncState before = result.succeeded() ? null : s.syncBeforeClaim;
+            d.memory.leader = new LeaderState(failed, before, s.isStandbyLeader, s.slotsSeen);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.tamada.ha.policy.leader;
 
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
@@ -36,14 +34,13 @@ public final class StalledPromotion {
                 || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
             return null;
         }
-        return switch (SuccessionRules.ask(
-                d, withCandidates(d, view), null, null, false, view.status().optime(), null)) {
+        return switch (SuccessionRules.anyNear(
+                d, withCandidates(d, view), view.status().optime())) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.No(String reason) -> {
-                d.because(
-                        "the promotion makes no progress, but no member can take over: " + reason);
-                yield null;
-            }
+            case SuccessionRules.Answer.No(String reason) ->
+                    d.pass(
+                            "the promotion makes no progress, but no member can take over: "
+                                    + reason);
             case SuccessionRules.Answer.Yes _ -> {
                 ElectionState.givesWay(d);
                 SteppingDown.begin(d, SteppingDown.Why.STALLED_PROMOTION);
@@ -56,13 +53,11 @@ public final class StalledPromotion {
     /// Returns the view with the other candidates of the election restored in `/sync`.
     private static ClusterView withCandidates(DecisionContext d, ClusterView view) {
         SyncState before = d.memory.leader.syncBeforeClaim();
-        return before == null
-                ? view
-                : view.toBuilder()
-                        .sync(
-                                SyncState.of(
-                                        d.me(), SyncRules.others(d.me(), before), before.quorum()))
-                        .build();
+        if (before == null) {
+            return view;
+        }
+        SyncState all = SyncState.of(d.me(), SyncRules.others(d.me(), before), before.quorum());
+        return view.toBuilder().sync(all).build();
     }
 
     /// Whether the stopped server ended recovery just before it stopped. If so, it may have
@@ -84,9 +79,6 @@ public final class StalledPromotion {
                 || !d.notYet(Rule.SYNC_KEY_RESTORED)) {
             return null;
         }
-        return d.write(
-                Rule.SYNC_KEY_RESTORED,
-                new DcsEntry.Sync(before),
-                Precondition.at(view.sync().revision()));
+        return d.writeSync(Rule.SYNC_KEY_RESTORED, view, before);
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.ha.policy.leader;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -44,7 +43,7 @@ public final class SuccessionRules {
             Lsn mine,
             @Nullable Lsn atLeast) {
         Collection<Peer> peers =
-                Candidates.members(d, view).values().stream()
+                Candidates.members(d.me(), view).values().stream()
                         .filter(p -> only == null || p.name().equals(only))
                         .filter(p -> !p.name().equals(except))
                         .filter(p -> !noFailover(view, p.name()))
@@ -70,6 +69,11 @@ public final class SuccessionRules {
                 : new Answer.No("no healthy candidate has enough WAL");
     }
 
+    /// Looks for any member that is within the lag limit of this position.
+    public static Answer anyNear(DecisionContext d, ClusterView view, Lsn mine) {
+        return ask(d, view, null, null, false, mine, null);
+    }
+
     private static boolean noFailover(ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
         return member != null && member.tags().noFailover();
@@ -85,25 +89,7 @@ public final class SuccessionRules {
     public static Answer whoHasAll(
             DecisionContext d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
         MemberName only = down.candidate();
-        return ask(
-                d,
-                view,
-                only,
-                null,
-                only != null,
-                shutdown.publish(),
-                shutdown.checkpoint().plus(1));
-    }
-
-    static Answer forRequest(
-            DecisionContext d, ClusterView view, FailoverRequest request, Lsn mine) {
-        return ask(
-                d,
-                view,
-                request.target(),
-                null,
-                request instanceof FailoverRequest.Failover,
-                mine,
-                null);
+        Lsn past = shutdown.checkpoint().plus(1);
+        return ask(d, view, only, null, only != null, shutdown.publish(), past);
     }
 }

@@ -13,19 +13,20 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.agent.RequestRules;
 import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.recovery.StartState;
-import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for an immediate or scheduled switchover or failover request on the leader.
 public final class SwitchoverRules {
+    private SwitchoverRules() {}
 
     /// @param mine the leader's position, against which a candidate's lag is measured
     /// @return null if there is nothing to do now
-    @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
+    static @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
         if (key == null) {
             RequestState.stopAbandoned(d, null);
@@ -40,14 +41,14 @@ public final class SwitchoverRules {
         }
         FailoverRequest request = key.value();
         if (request instanceof Switchover(_, _, Schedule at, _) && at != null) {
-            When when = when(d, at);
-            if (when != When.NOW) {
-                return when == When.LATER
-                        ? null
-                        : clear(
-                                d,
-                                key,
-                                "its scheduled time " + at.text() + " has passed or is invalid");
+            Duration late =
+                    at.instant() == null ? null : Duration.between(at.instant(), d.seen.wall());
+            if (d.paused() || (late != null && late.isNegative())) {
+                return null;
+            }
+            if (late == null || RequestRules.isTooLate(d, late)) {
+                return clear(
+                        d, key, "its scheduled time " + at.text() + " has passed or is invalid");
             }
         }
         String abandoned = d.memory.requests.abandonedStop();
@@ -56,23 +57,19 @@ public final class SwitchoverRules {
         if (wrong != null) {
             return clear(d, key, wrong);
         }
-        return switch (SuccessionRules.forRequest(d, view, request, mine)) {
+        boolean manual = request instanceof FailoverRequest.Failover;
+        return switch (SuccessionRules.ask(d, view, request.target(), null, manual, mine, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
-            case SuccessionRules.Answer.Yes(var best) ->
-                    best.stream()
-                            .filter(name ->
-                                    request instanceof FailoverRequest.Failover
-                                            || Handover.receivesWal(d, view, name))
-                            .findFirst()
-                            .map(successor -> stepDown(d, request, successor))
-                            .orElseGet(() ->
-                                    clear(
-                                            d,
-                                            key,
-                                            "no WAL is streaming to "
-                                                    + best
-                                                    + ", so commits would be lost; use a failover to accept the loss"));
+            case SuccessionRules.Answer.Yes(var best) -> {
+                for (MemberName successor : best) {
+                    if (manual || Handover.receivesWal(d, view, successor)) {
+                        yield stepDown(d, request, successor);
+                    }
+                }
+                String loss = ", so commits would be lost; use a failover to accept the loss";
+                yield clear(d, key, "no WAL is streaming to " + best + loss);
+            }
         };
     }
 
@@ -90,33 +87,24 @@ public final class SwitchoverRules {
     }
 
     public static Decision clear(DecisionContext d, Versioned<FailoverRequest> key, String reason) {
-        return d.write(
-                Rule.CLEAR_REQUEST,
-                new DcsEntry.Failover(null),
-                Precondition.at(key.revision()),
-                reason);
+        Precondition unchanged = Precondition.at(key.revision());
+        return d.write(Rule.CLEAR_REQUEST, new DcsEntry.Failover(null), unchanged, reason);
     }
 
     private static Decision stepDown(
             DecisionContext d, FailoverRequest request, MemberName successor) {
         Duration maxGap =
                 request instanceof Switchover s && !d.standbyCluster() ? s.maxGap() : null;
-        SteppingDown.begin(
-                d,
+        var why =
                 request instanceof Switchover
                         ? SteppingDown.Why.SWITCHOVER
-                        : SteppingDown.Why.FAILOVER,
-                request.target(),
-                maxGap);
+                        : SteppingDown.Why.FAILOVER;
+        SteppingDown.begin(d, why, request.target(), maxGap);
         StartState.owe(d);
-        PostgresTask stop =
-                new PostgresTask.Stop(
-                        PostgresTask.Stop.Mode.FAST,
-                        true,
-                        maxGap == null ? stopTimeout(d) : maxGap,
-                        maxGap == null
-                                ? PostgresTask.Stop.Reason.SWITCHOVER
-                                : PostgresTask.Stop.Reason.BOUNDED_SWITCHOVER);
+        Stop stop =
+                maxGap == null
+                        ? new Stop(Stop.Mode.FAST, true, stopTimeout(d), Stop.Reason.SWITCHOVER)
+                        : new Stop(Stop.Mode.FAST, true, maxGap, Stop.Reason.BOUNDED_SWITCHOVER);
         return d.begin(Rule.HAND_OVER, stop, successor);
     }
 
@@ -124,28 +112,5 @@ public final class SwitchoverRules {
     public static @Nullable Duration stopTimeout(DecisionContext d) {
         Duration limit = d.seen.settings().primaryStopTimeout();
         return d.seen.settings().replication().isSynchronous() && limit.isPositive() ? limit : null;
-    }
-
-    private enum When {
-        LATER,
-        NOW,
-        STALE
-    }
-
-    private static When when(DecisionContext d, Schedule at) {
-        Instant due = at.instant();
-        if (d.paused()) {
-            return When.LATER;
-        }
-        if (due == null) {
-            return When.STALE;
-        }
-        Duration late = Duration.between(due, d.seen.wall());
-        if (late.isNegative()) {
-            return When.LATER;
-        }
-        return late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0
-                ? When.STALE
-                : When.NOW;
     }
 }

@@ -74,16 +74,14 @@ public final class FailsafeListRules {
             d.because(
                     "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
         }
-        return d.write(
-                Rule.PUBLISH_FAILSAFE,
-                new DcsEntry.Failsafe(list),
-                Precondition.at(view.failsafe().revision()));
+        Precondition unchanged = Precondition.at(view.failsafe().revision());
+        return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
 
     /// Returns the list of this member and all members in the view that have a REST API URL.
     static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
-        Candidates.members(d, view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
+        Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
         members.put(d.me(), d.seen.me().apiUrl());
         boolean majority =
                 d.seen.settings().failsafe() == FailsafeMode.QUORUM

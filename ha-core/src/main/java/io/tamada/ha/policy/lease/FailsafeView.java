@@ -20,13 +20,8 @@ public final class FailsafeView {
     public static ClusterView withRequest(ClusterView view, PeerClient.FailsafePing request) {
         Map<String, Lsn> slots = new HashMap<>(view.status().slots());
         slots.putAll(request.slots());
-        ClusterView.Builder result =
-                view.toBuilder()
-                        .status(
-                                new ClusterStatus(
-                                        view.status().optime(),
-                                        slots,
-                                        view.status().retainSlots()));
+        var status = new ClusterStatus(view.status().optime(), slots, view.status().retainSlots());
+        ClusterView.Builder result = view.toBuilder().status(status);
         if (view.member(request.name()) == null) {
             result.member(
                     MemberStatus.builder(request.name())

@@ -8,27 +8,28 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Rules that reconcile the locally held lease with the leader key in the DCS.
-public final class LeaseRules {
+public record LeaseRules(DecisionContext d, ClusterView view) {
 
-    public @Nullable Decision decide(DecisionContext d, ClusterView view) {
+    public @Nullable Decision decide() {
         boolean mine = view.leader().isHeldBy(d.me());
         if (d.seen.lease() != null && !mine) {
-            d.because("the leader in the DCS is " + holder(view));
+            d.because("the leader in the DCS is " + Objects.toString(view.leaderName(), "none"));
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
-        if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain(d)) {
+        if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain()) {
             LeaseState.takes(d);
-            return regain(d, view);
+            return regain();
         }
         return d.seen.lease() == null ? null : FailsafeListRules.prove(d, view);
     }
 
     /// A running primary has been the leader throughout. In other states the key proves less,
     /// because a request with an unknown result may have been applied long after it was sent.
-    private static @Nullable Decision regain(DecisionContext d, ClusterView view) {
+    private @Nullable Decision regain() {
         if (d.seen.postgres() instanceof LocalPostgres.Primary) {
             return d.acquire(Rule.LEASE_REGAINED, LeaseRequest.Mode.IF_FREE);
         }
@@ -40,11 +41,7 @@ public final class LeaseRules {
 
     /// The key has this member's name from before an agent restart, or from a lease that has
     /// expired locally. It is left to expire while the member steps down.
-    private static boolean mayRegain(DecisionContext d) {
+    private boolean mayRegain() {
         return d.memory.steppingDown == null && !d.seen.memory().bootstrap().isRunning();
-    }
-
-    private static String holder(ClusterView view) {
-        return view.leaderName() == null ? "none" : view.leaderName().toString();
     }
 }

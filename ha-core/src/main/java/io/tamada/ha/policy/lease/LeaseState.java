@@ -71,12 +71,13 @@ public record LeaseState(
 
     static void asks(DecisionContext d) {
         LeaseState s = d.memory.lease;
+        long now = d.seen.now();
         d.memory.lease =
                 new LeaseState(
                         s.trustedNanos,
                         s.doubtedNanos,
                         s.consentUntilNanos,
-                        d.seen.now(),
+                        now,
                         s.graceUntilNanos);
     }
 

@@ -23,45 +23,34 @@ import org.jspecify.annotations.Nullable;
 /// Verifies a lease that was acquired without an election against the other members, before the
 /// server accepts writes under it. A leader key with this member's name proves only that it was the
 /// leader when the key was written; the DCS may have been restored since.
-public final class LeaseVerification {
+public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofMillis(200);
 
-    private LeaseVerification() {}
-
     /// @return null if the lease may be used
-    public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
+    public @Nullable Decision decide() {
         Long since = d.memory.lease.doubtedNanos();
         if (since == null || d.seen.lease() == null || d.memory.steppingDown != null) {
             return null;
         }
         LocalPostgres postgres = d.seen.postgres();
-        boolean primary =
-                postgres.mayAcceptWrites()
-                        || (postgres instanceof LocalPostgres.Stopped s
-                                && OutdatedDcs.isPrimaryData(s));
+        boolean primary = postgres.mayAcceptWrites() || OutdatedDcs.isPrimaryData(postgres);
         if (d.standbyCluster() || !d.permits(Rule.SUPERSEDED)) {
             LeaseState.trust(d);
             return null;
         }
         if (!primary) {
             // A previous agent may have requested a promotion, which cannot be cancelled.
-            return postgres.isUp()
-                    ? LeaderRules.stepDown(
-                            d, SteppingDown.Why.LEASE_LOST, Rule.RELEASE_FOR_ELECTION)
-                    : d.release(Rule.RELEASE_FOR_ELECTION, null);
+            return giveUp(Rule.RELEASE_FOR_ELECTION);
         }
-        Collection<Peer> peers = Candidates.members(d, view).values();
+        Collection<Peer> peers = Candidates.members(d.me(), view).values();
         Decision question = d.askMissing(Rule.ASK_PEERS, peers);
         if (question != null) {
             return question;
         }
-        String objection = objection(d, view, peers);
+        String objection = objection(peers);
         if (objection != null) {
-            return postgres.isUp()
-                    ? LeaderRules.stepDown(
-                            d, SteppingDown.Why.LEASE_LOST, Rule.SUPERSEDED, objection)
-                    : d.release(Rule.SUPERSEDED, null, objection);
+            return giveUp(Rule.SUPERSEDED, objection);
         }
         List<MemberName> slow =
                 LivePeers.unanswered(d, view, peers)
@@ -75,17 +64,19 @@ public final class LeaseVerification {
         return null;
     }
 
-    private static @Nullable String objection(
-            DecisionContext d, ClusterView view, Collection<Peer> peers) {
+    private Decision giveUp(Rule rule, Object... details) {
+        return d.seen.postgres().isUp()
+                ? LeaderRules.stepDown(d, SteppingDown.Why.LEASE_LOST, rule, details)
+                : d.release(rule, null, details);
+    }
+
+    private @Nullable String objection(Collection<Peer> peers) {
         Timeline mine = d.seen.postgres().timeline();
         for (Peer peer : peers) {
-            Timeline theirs = timeline(d, view, peer.name());
+            Timeline theirs = timeline(peer.name());
             if (mine != null && theirs != null && theirs.isAfter(mine)) {
-                return peer.name()
-                        + " is on timeline "
-                        + theirs
-                        + ", the local timeline is "
-                        + mine;
+                return "%s is on timeline %s, the local timeline is %s"
+                        .formatted(peer.name(), theirs, mine);
             }
             if (d.answerOf(peer.name()) instanceof PeerAnswer.Answered a
                     && !a.hasDiverged()
@@ -103,8 +94,7 @@ public final class LeaseVerification {
 
     /// Returns null for a member that reports that it has diverged. Any other obstacle to its
     /// promotion leaves its commits valid.
-    private static @Nullable Timeline timeline(
-            DecisionContext d, ClusterView view, MemberName peer) {
+    private @Nullable Timeline timeline(MemberName peer) {
         if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
             return a.hasDiverged() ? null : a.timeline();
         }

@@ -80,16 +80,10 @@ public final class VanishedLease {
         if (known == null) {
             return null;
         }
-        return view.isLeaderless()
-                ? new Heartbeat(
-                        holder,
-                        known.renewal(),
-                        known.ttl(),
-                        known.firstSeenNanos(),
-                        known.lastSeenNanos(),
-                        Objects.requireNonNullElse(known.vanishedNanos(), now))
-                : new Heartbeat(
-                        holder, known.renewal(), known.ttl(), known.firstSeenNanos(), now, null);
+        long lastSeen = view.isLeaderless() ? known.lastSeenNanos() : now;
+        Long vanished = d.since(known.vanishedNanos(), view.isLeaderless());
+        return new Heartbeat(
+                holder, known.renewal(), known.ttl(), known.firstSeenNanos(), lastSeen, vanished);
     }
 
     /// Makes a candidate wait before it stops its WAL receiver, because the holder's commits may be
@@ -110,10 +104,9 @@ public final class VanishedLease {
         }
         // Election timeouts are measured from the start of the election.
         ElectionState.racesSince(d, d.seen.now());
-        return d.holdFor(
-                DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1)),
-                Rule.WAIT_FOR_LEASE_END,
-                last.holder());
+        Duration again =
+                DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
+        return d.holdFor(again, Rule.WAIT_FOR_LEASE_END, last.holder());
     }
 
     /// Returns the latest time by which the holder's lease guard has stopped its server.

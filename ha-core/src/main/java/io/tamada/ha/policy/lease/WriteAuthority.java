@@ -26,14 +26,13 @@ public record WriteAuthority(Basis basis, long untilNanos) {
 
     /// @param refused whether the DCS has said that the lease is lost, which also ends consent
     public static WriteAuthority of(@Nullable HeldLease lease, boolean refused, LeaseState state) {
-        WriteAuthority own =
-                lease != null
-                        ? new WriteAuthority(
-                                state.isDoubted() ? Basis.UNVERIFIED_LEASE : Basis.LEASE,
-                                lease.edgeNanos())
-                        : state.graceUntilNanos() != 0
-                                ? new WriteAuthority(Basis.GRACE, state.graceUntilNanos())
-                                : NONE;
+        WriteAuthority own = NONE;
+        if (lease != null) {
+            Basis basis = state.isDoubted() ? Basis.UNVERIFIED_LEASE : Basis.LEASE;
+            own = new WriteAuthority(basis, lease.edgeNanos());
+        } else if (state.graceUntilNanos() != 0) {
+            own = new WriteAuthority(Basis.GRACE, state.graceUntilNanos());
+        }
         long consent = refused ? 0 : state.consentUntilNanos();
         return consent != 0 && (own.isNone() || consent - own.untilNanos > 0)
                 ? new WriteAuthority(Basis.CONSENT, consent)

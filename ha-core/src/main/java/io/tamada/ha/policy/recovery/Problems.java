@@ -13,7 +13,6 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.slots.LostSlots;
@@ -47,12 +46,13 @@ public final class Problems {
     ///
     /// @param memory the state left by the last HA cycle
     public static List<Problem> of(Observation seen, Memory memory) {
+        boolean halfRewound =
+                seen.data().interrupted() == DataFacts.Interrupted.REWIND
+                        && !(seen.task() instanceof TaskView.Running);
+        Problem diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
         return Stream.of(
                         ofStorage(seen),
-                        seen.data().interrupted() == DataFacts.Interrupted.REWIND
-                                        && !(seen.task() instanceof TaskView.Running)
-                                ? ofInterruptedRewind(seen)
-                                : seen.lease() == null ? of(seen, memory.rewind()) : null,
+                        halfRewound ? ofInterruptedRewind(seen) : diverged,
                         ofServer(seen),
                         LostSlots.problem(seen),
                         ApplicationNameConflicts.problem(seen, memory.replication().senders()),
@@ -152,27 +152,16 @@ public final class Problems {
                             "the data is on a later timeline than the leader and was kept",
                             "if the DCS was restored from a backup, this member has the latest commits; otherwise replace it with: "
                                     + reinit(seen));
-            case RewindState.Needed(String reason, boolean rewindable) when !rewindable ->
-                    mayCloneUnrewindable(seen)
-                            ? null
-                            : diverged(
-                                    seen,
-                                    " ("
-                                            + reason
-                                            + "), and pg_rewind cannot detect the divergence");
-            case RewindState.Needed(String reason, _) ->
-                    canRewind(seen) || mayCloneDiverged(seen)
-                            ? null
-                            : diverged(
-                                    seen,
-                                    " ("
-                                            + reason
-                                            + "), and cannot be rewound: "
-                                            + obstacle(seen.me()));
-            case RewindState.Failed(String problem) ->
-                    mayCloneAfterFailure(seen)
-                            ? null
-                            : diverged(seen, ", and pg_rewind failed (" + problem + ")");
+            case RewindState.Needed(String reason, boolean rewindable)
+                    when !rewindable && !mayCloneUnrewindable(seen) ->
+                    diverged(seen, " (" + reason + "), and pg_rewind cannot detect the divergence");
+            case RewindState.Needed(String reason, boolean rewindable)
+                    when rewindable && !canRewind(seen) && !mayCloneDiverged(seen) ->
+                    diverged(
+                            seen,
+                            " (" + reason + "), and cannot be rewound: " + obstacle(seen.me()));
+            case RewindState.Failed(String problem) when !mayCloneAfterFailure(seen) ->
+                    diverged(seen, ", and pg_rewind failed (" + problem + ")");
             default -> null;
         };
     }
@@ -186,10 +175,7 @@ public final class Problems {
     /// A failover never returns to an earlier timeline, so the leader may be the member that is
     /// wrong.
     static boolean isOnLaterTimeline(Observation seen) {
-        MemberStatus leader =
-                seen.store() instanceof StoreAnswer.Seen(ClusterView view)
-                        ? view.leaderMember()
-                        : null;
+        MemberStatus leader = seen.viewOrEmpty().leaderMember();
         Timeline theirs = leader == null || !leader.isPrimary() ? null : leader.timeline();
         Timeline mine = seen.postgres().timeline();
         return theirs != null && mine != null && mine.isAfter(theirs);

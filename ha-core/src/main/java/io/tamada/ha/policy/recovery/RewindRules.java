@@ -9,12 +9,10 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +26,8 @@ public final class RewindRules {
     private static final Duration USUAL_PROMOTION = Duration.ofSeconds(2);
     private static final Duration VERY_SOON = Duration.ofMillis(200);
 
+    private static final String UNDECIDED = "cannot determine whether the data has diverged: ";
+
     private RewindRules() {}
 
     /// @return null if the member may follow the leader
@@ -39,11 +39,10 @@ public final class RewindRules {
                     ? refuseToFollow(d, needed.reason())
                     : null;
         }
-        if (d.memory.rewind instanceof RewindState.Check) {
-            Decision undecided = compare(d, view, source);
-            if (undecided != null) {
-                return undecided;
-            }
+        Decision undecided =
+                d.memory.rewind instanceof RewindState.Check ? compare(d, view, source) : null;
+        if (undecided != null) {
+            return undecided;
         }
         return switch (d.memory.rewind) {
             case RewindState.Needed needed -> repair(d, view, source, needed);
@@ -68,35 +67,23 @@ public final class RewindRules {
             return waitForLeader(d);
         }
         if (Timelines.conflictsWithLeader(d.seen)) {
-            RewindState.found(
-                    d,
-                    new RewindState.Needed(
-                            "the same timeline number comes from different promotions", false));
+            String reason = "the same timeline number comes from different promotions";
+            RewindState.found(d, new RewindState.Needed(reason, false));
             return null;
         }
         if (!source.equals(d.seen.evidence().compared())) {
             return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }
-        return switch (d.seen.evidence().divergence()) {
-            case Divergence.None _ -> {
-                RewindState.found(d, new RewindState.NotNeeded());
-                yield null;
-            }
+        switch (d.seen.evidence().divergence()) {
+            case Divergence.None _ -> RewindState.found(d, new RewindState.NotNeeded());
             case Divergence.Diverged(String reason, boolean rewindable) -> {
-                RewindState.found(
-                        d,
-                        new RewindState.Needed(
-                                reason, rewindable && !Problems.isOnLaterTimeline(d.seen)));
-                yield null;
+                boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
+                RewindState.found(d, new RewindState.Needed(reason, repairable));
             }
-            case Divergence.Undecided(String problem) -> undecided(d, problem);
-            case null -> undecided(d, "no response");
-        };
-    }
-
-    /// The standby may start. It can be compared afterwards, and is harmless until then.
-    private static @Nullable Decision undecided(DecisionContext d, String problem) {
-        d.because("cannot determine whether the data has diverged: " + problem);
+            // The standby may start. It can be compared afterwards, and is harmless until then.
+            case Divergence.Undecided(String problem) -> d.because(UNDECIDED + problem);
+            case null -> d.because(UNDECIDED + "no response");
+        }
         return null;
     }
 
@@ -105,14 +92,12 @@ public final class RewindRules {
     /// fails.
     private static @Nullable Decision waitForLeader(DecisionContext d) {
         String problem = "the leader is not running as a primary yet";
-        d.because("cannot determine whether the data has diverged: " + problem);
+        d.because(UNDECIDED + problem);
         Long since = d.memory.waits.waiting();
+        Duration again = d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON;
         return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION)
                 ? null
-                : d.holdFor(
-                        d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON,
-                        Rule.DIVERGENCE_UNKNOWN,
-                        problem);
+                : d.holdFor(again, Rule.DIVERGENCE_UNKNOWN, problem);
     }
 
     public static boolean canAnswer(ClusterView view, Upstream source) {
@@ -134,9 +119,8 @@ public final class RewindRules {
             return sameNumberedBranch(d, source, reason);
         }
         if (Problems.canRewind(d.seen)) {
-            if (d.seen.task()
-                    instanceof
-                    TaskView.Ended(PostgresTask.Rewind _, TaskResult.Failed(String problem, _))) {
+            String problem = d.seen.failureOf(PostgresTask.Rewind.class);
+            if (problem != null) {
                 return d.hold(Rule.REWIND_FAILED, problem);
             }
             if (source instanceof Upstream.Member(MemberName name, _)
@@ -179,7 +163,7 @@ public final class RewindRules {
     /// If the source has just refused a copy, the retry waits for a later HA cycle.
     public static Decision reinitialize(
             DecisionContext d, Rule rule, Upstream source, String reason) {
-        String refusal = d.copyFailedNow();
+        String refusal = d.seen.failureOf(PostgresTask.Reinitialize.class);
         return refusal == null
                 ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
                 : d.hold(Rule.CLONE_FAILED, refusal);

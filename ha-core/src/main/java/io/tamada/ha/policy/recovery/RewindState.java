@@ -31,6 +31,11 @@ public sealed interface RewindState {
         return this instanceof Check || this instanceof Needed;
     }
 
+    /// Whether the data is not known to be able to follow, also after a failed rewind.
+    default boolean isOpen() {
+        return isPending() || this instanceof Failed;
+    }
+
     /// Whether the data is on another branch with the same timeline number as the cluster. A
     /// comparison of timeline numbers and positions cannot detect this.
     default boolean isForGood() {

@@ -10,7 +10,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
-import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -44,25 +44,16 @@ public final class StorageRules {
         if (fault == null || !d.permits(Rule.HAND_OVER_STORAGE)) {
             return null;
         }
-        return switch (SuccessionRules.ask(d, view, null, null, false, mine, null)) {
+        return switch (SuccessionRules.anyNear(d, view, mine)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
                 SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);
-                yield d.begin(
-                        Rule.HAND_OVER_STORAGE,
-                        new PostgresTask.Stop(
-                                fault.answers()
-                                        ? PostgresTask.Stop.Mode.FAST
-                                        : PostgresTask.Stop.Mode.IMMEDIATE,
-                                false,
-                                STOP_LIMIT,
-                                PostgresTask.Stop.Reason.DEMOTION),
-                        fault.problem());
+                var mode = fault.answers() ? Stop.Mode.FAST : Stop.Mode.IMMEDIATE;
+                var stop = new Stop(mode, false, STOP_LIMIT, Stop.Reason.DEMOTION);
+                yield d.begin(Rule.HAND_OVER_STORAGE, stop, fault.problem());
             }
-            case SuccessionRules.Answer.No(String reason) -> {
-                d.because(fault.problem() + ", but no member can take over: " + reason);
-                yield null;
-            }
+            case SuccessionRules.Answer.No(String reason) ->
+                    d.pass(fault.problem() + ", but no member can take over: " + reason);
         };
     }
 
@@ -87,7 +78,7 @@ public final class StorageRules {
         if (fault == null) {
             return null;
         }
-        return d.seen.lease() != null && d.notYet(Rule.RELEASE_STORAGE)
+        return d.mayRelease(Rule.RELEASE_STORAGE)
                 ? d.release(Rule.RELEASE_STORAGE, d.published(), fault.problem())
                 : d.hold(Rule.WAIT_FOR_STORAGE, fault.problem());
     }

@@ -19,50 +19,42 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Copies permanent logical slots to a standby, which needs them before it is promoted. A standby
 /// cannot create them, so they are copied from the leader, which requires a restart.
-public final class LogicalSlots {
+public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
 
     /// The maximum interval between two copies of a slot that keeps becoming unusable.
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
-    private LogicalSlots() {}
-
     /// @return null if no slot is missing, or slots cannot be copied now
-    public static @Nullable Decision copy(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
-        MemberStatus leader = primary(d, view);
+    public @Nullable Decision copy() {
+        MemberStatus leader = primary();
         if (leader == null
                 || !d.seen.settings().useSlots()
                 || standby.server().version() < 110_000) {
             return null;
         }
-        Set<String> missing = missing(d, view, standby);
+        Set<String> missing = missing();
         if (missing.isEmpty() || !d.permits(Rule.COPY_LOGICAL_SLOTS)) {
             return null;
         }
-        SlotCopy attempt = attempt(d, missing, standby.server().postmasterStart());
+        SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
-        if (last != null && !d.hasElapsed(last.atNanos(), pause(d, attempt))) {
-            d.because(
-                    "logical slots "
-                            + missing
-                            + " are missing; the next attempt to copy them is not due yet");
-            return null;
+        if (last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
+            return d.pass(
+                    "logical slots %s are missing; the next attempt to copy them is not due yet"
+                            .formatted(missing));
         }
         StandbyState.copiesSlots(d, attempt);
-        return d.begin(
-                Rule.COPY_LOGICAL_SLOTS,
-                new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing),
-                missing,
-                leader.name());
+        var copy = new PostgresTask.CopyLogicalSlots(Upstreams.ofMember(leader), missing);
+        return d.begin(Rule.COPY_LOGICAL_SLOTS, copy, missing, leader.name());
     }
 
-    private static SlotCopy attempt(
-            DecisionContext d, Set<String> missing, Instant postmasterStart) {
+    private SlotCopy attempt(Set<String> missing, Instant postmasterStart) {
         SlotCopy last = d.memory.standby.slotCopy();
         if (last == null || d.hasElapsed(last.atNanos(), PAUSE_MAX.multipliedBy(2))) {
             return new SlotCopy(missing, d.seen.now(), postmasterStart, 0);
@@ -74,7 +66,7 @@ public final class LogicalSlots {
     }
 
     /// One cycle, increasing with repeated restarts for the same slots.
-    private static Duration pause(DecisionContext d, SlotCopy attempt) {
+    private Duration pause(SlotCopy attempt) {
         long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
         return DecisionContext.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
@@ -83,30 +75,20 @@ public final class LogicalSlots {
     /// needs.
     ///
     /// @return null if all copies are safe, or the leader cannot be queried now
-    public static @Nullable Decision prove(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
-        Set<String> unproven = new TreeSet<>();
-        standby.server()
-                .slots()
-                .forEach((name, slot) -> {
-                    if (slot.unproven()) {
-                        unproven.add(name);
-                    }
-                });
-        MemberStatus leader = primary(d, view);
-        return leader == null || unproven.isEmpty() || !d.notYet(Rule.PROVE_LOGICAL_SLOTS)
-                ? null
-                : d.operate(
-                        Rule.PROVE_LOGICAL_SLOTS,
-                        new PostgresOrder.ProveSlots(
-                                Upstreams.ofMember(leader),
-                                SlotNames.of(Upstreams.nextToLeader(d, view))),
-                        leader.name(),
-                        unproven);
+    public @Nullable Decision prove() {
+        Map<String, SlotFacts> unproven = new TreeMap<>(standby.server().slots());
+        unproven.values().removeIf(slot -> !slot.unproven());
+        MemberStatus leader = primary();
+        if (leader == null || unproven.isEmpty() || !d.notYet(Rule.PROVE_LOGICAL_SLOTS)) {
+            return null;
+        }
+        String feedback = SlotNames.of(Upstreams.nextToLeader(d, view));
+        var order = new PostgresOrder.ProveSlots(Upstreams.ofMember(leader), feedback);
+        return d.operate(Rule.PROVE_LOGICAL_SLOTS, order, leader.name(), unproven.keySet());
     }
 
     /// Returns the leader if it is another member and runs as a primary; otherwise null.
-    private static @Nullable MemberStatus primary(DecisionContext d, ClusterView view) {
+    private @Nullable MemberStatus primary() {
         MemberStatus leader = view.leaderMember();
         boolean runs =
                 leader != null
@@ -119,10 +101,10 @@ public final class LogicalSlots {
 
     /// Returns the slots that the leader lists in `/status` and that are missing or unusable on
     /// this standby.
-    private static Set<String> missing(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby standby) {
+    private Set<String> missing() {
         Set<String> names = new TreeSet<>();
-        for (Map.Entry<String, SlotPlan.Wanted> e : SlotPlanner.plan(d, view).wanted().entrySet()) {
+        for (Map.Entry<String, SlotPlan.Wanted> e :
+                new SlotPlanner(d, view).plan().wanted().entrySet()) {
             SlotFacts here = standby.server().slots().get(e.getKey());
             boolean usable = here != null && !here.lost();
             if (e.getValue().definition() instanceof SlotDefinition.Logical

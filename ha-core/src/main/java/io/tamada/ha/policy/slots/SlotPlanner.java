@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Determines which replication slots should exist on this member.
-public final class SlotPlanner {
+public record SlotPlanner(DecisionContext d, ClusterView view) {
 
     private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
 
@@ -32,22 +32,23 @@ public final class SlotPlanner {
                     new SlotDefinition.Matcher(
                             "citus_shard_split_slot_*", "logical", null, "citus"));
 
-    private SlotPlanner() {}
-
-    public static SlotPlan plan(DecisionContext d, ClusterView view) {
+    public SlotPlan plan() {
         Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
         boolean leads = d.seen.lease() != null;
-        int version = version(d);
+        int version = version();
         // The leader needs all slots until another member takes over.
         boolean noFailover = !leads && d.seen.me().tags().noFailover();
         boolean keepForAll = version >= 110_000 && !d.seen.settings().memberSlotsTtl().isZero();
         for (MemberStatus member : view.members().values()) {
             if (!member.name().equals(d.me()) && !member.tags().noStream()) {
-                memberSlot(d, view, member, leads, keepForAll, noFailover, wanted);
+                SlotPlan.Wanted slot = memberSlot(member, keepForAll, noFailover);
+                if (slot != null) {
+                    wanted.put(SlotNames.of(member.name()), slot);
+                }
             }
         }
         if (!noFailover) {
-            permanent(d, view, leads, version, wanted);
+            permanent(leads, version, wanted);
         }
         Set<String> absent =
                 new HashSet<>(keepForAll && !noFailover ? view.status().retainSlots() : Set.of());
@@ -82,19 +83,14 @@ public final class SlotPlanner {
         return ignored;
     }
 
-    private static int version(DecisionContext d) {
+    private int version() {
         LocalPostgres.Server server = d.seen.postgres().running();
         return server == null ? 0 : server.version();
     }
 
-    private static void memberSlot(
-            DecisionContext d,
-            ClusterView view,
-            MemberStatus member,
-            boolean leads,
-            boolean keepForAll,
-            boolean noFailover,
-            Map<String, SlotPlan.Wanted> wanted) {
+    private SlotPlan.@Nullable Wanted memberSlot(
+            MemberStatus member, boolean keepForAll, boolean noFailover) {
+        boolean leads = d.seen.lease() != null;
         MemberName from = Upstreams.preferred(view, member.name(), member.tags());
         boolean fromMe = d.me().equals(from);
         boolean active =
@@ -102,55 +98,39 @@ public final class SlotPlanner {
                         ? from == null || fromMe || view.member(from) == null
                         : fromMe && !view.leader().isHeldBy(member.name());
         boolean exists = keepForAll ? !noFailover || fromMe : active;
-        if (!exists) {
-            return;
-        }
-        String slot = SlotNames.of(member.name());
-        Lsn position = view.status().slots().get(slot);
+        Lsn position = view.status().slots().get(SlotNames.of(member.name()));
         if (from != null && member.position() != null) {
             position = position == null ? member.position() : Lsn.max(position, member.position());
         }
-        wanted.put(slot, new SlotPlan.Wanted(PHYSICAL, position, active));
+        return exists ? new SlotPlan.Wanted(PHYSICAL, position, active) : null;
     }
 
-    private static void permanent(
-            DecisionContext d,
-            ClusterView view,
-            boolean leads,
-            int version,
-            Map<String, SlotPlan.Wanted> wanted) {
-        boolean physicalOnly = d.standbyCluster() || (!leads && !chainToPrimary(d, view));
+    private void permanent(boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
+        boolean physicalOnly = d.standbyCluster() || (!leads && !chainToPrimary());
         String own = SlotNames.of(d.me());
         String kind = d.standbyCluster() ? "standby" : "primary";
-        new TreeMap<>(d.seen.settings().permanentSlots())
-                .forEach((name, slot) -> {
-                    boolean fits = slot.clusterType() == null || slot.clusterType().equals(kind);
-                    boolean possible =
-                            switch (slot) {
-                                case SlotDefinition.Physical _ -> version >= 110_000 || leads;
-                                case SlotDefinition.Logical _ ->
-                                        !physicalOnly && (version >= 110_000 || leads);
-                            };
-                    if (!fits || !possible || name.equals(own)) {
-                        return;
-                    }
-                    if (leads && slot instanceof SlotDefinition.Logical) {
-                        logicalOnPrimary(d, name, slot, wanted);
-                    } else {
-                        wanted.putIfAbsent(
-                                name,
-                                new SlotPlan.Wanted(slot, view.status().slots().get(name), leads));
-                    }
-                });
+        for (var entry : d.seen.settings().permanentSlots().entrySet()) {
+            String name = entry.getKey();
+            SlotDefinition slot = entry.getValue();
+            boolean logical = slot instanceof SlotDefinition.Logical;
+            boolean fits = slot.clusterType() == null || slot.clusterType().equals(kind);
+            boolean possible = (version >= 110_000 || leads) && !(logical && physicalOnly);
+            if (!fits || !possible || name.equals(own)) {
+                continue;
+            }
+            if (leads && logical) {
+                logicalOnPrimary(name, slot, wanted);
+            } else {
+                Lsn position = view.status().slots().get(name);
+                wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, position, leads));
+            }
+        }
     }
 
     /// Only a slot without a position is created. An invalidated slot is left out of the plan, so
     /// it is dropped first unless [LostSlots] keeps it.
-    private static void logicalOnPrimary(
-            DecisionContext d,
-            String name,
-            SlotDefinition slot,
-            Map<String, SlotPlan.Wanted> wanted) {
+    private void logicalOnPrimary(
+            String name, SlotDefinition slot, Map<String, SlotPlan.Wanted> wanted) {
         LocalPostgres.Server server = d.seen.postgres().running();
         SlotFacts local = server == null ? null : server.slots().get(name);
         if (local == null || !isOfKind(slot, local)) {
@@ -161,7 +141,7 @@ public final class SlotPlanner {
     }
 
     /// Whether every hop between the primary and this member uses streaming.
-    private static boolean chainToPrimary(DecisionContext d, ClusterView view) {
+    private boolean chainToPrimary() {
         if (d.seen.me().tags().noStream()) {
             return false;
         }

@@ -10,7 +10,6 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.Situation;
 import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.ElectionState;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rules for when another member is the leader: accept no writes, follow the correct upstream and
 /// detect divergence.
-public final class FollowerRules {
+public record FollowerRules(DecisionContext d, ClusterView view, MemberName leader) {
 
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration VERY_SOON = Duration.ofMillis(200);
@@ -36,16 +35,16 @@ public final class FollowerRules {
 
     /// Fences a second primary, before all other follower rules. A server that is shutting down may
     /// still have clients that write.
-    public @Nullable Decision fence(DecisionContext d, Situation.Following s) {
+    public @Nullable Decision fence() {
         return d.seen.postgres().mayAcceptWrites() && d.permits(Rule.FENCE_STALE_PRIMARY)
-                ? d.fence(Rule.FENCE_STALE_PRIMARY, s.leader())
+                ? d.fence(Rule.FENCE_STALE_PRIMARY, leader)
                 : null;
     }
 
-    public @Nullable Decision follow(DecisionContext d, Situation.Following s) {
+    public @Nullable Decision follow() {
         return switch (d.seen.postgres()) {
-            case LocalPostgres.Standby standby -> standby(d, s, standby);
-            case LocalPostgres.Starting starting -> starting(d, s, starting);
+            case LocalPostgres.Standby standby -> standby(standby);
+            case LocalPostgres.Starting starting -> starting(starting);
             case LocalPostgres.NoData _,
                     LocalPostgres.Stopped _,
                     LocalPostgres.Stopping _,
@@ -57,42 +56,35 @@ public final class FollowerRules {
 
     /// A standby that needs more WAL to become consistent would wait forever for an upstream that
     /// is no longer the leader.
-    private static @Nullable Decision starting(
-            DecisionContext d, Situation.Following s, LocalPostgres.Starting starting) {
-        Upstream wanted = d.upstream(s.view(), s.leader());
+    private @Nullable Decision starting(LocalPostgres.Starting starting) {
+        Upstream wanted = d.upstream(view, leader);
         boolean waitsElsewhere =
                 starting.standby()
                         && starting.upstream() != null
                         && !wanted.isNone()
                         && !wanted.equals(starting.upstream());
         if (!waitsElsewhere) {
-            return MissingWalRules.decide(d, s.view(), s.leader());
+            return new MissingWalRules(d, view, leader).decide();
         }
-        if (d.memory.rewind.isPending() && d.outcome(Rule.FOLLOW) == null) {
-            Decision rewind = RewindRules.decide(d, s.view(), s.leader());
-            if (rewind != null) {
-                return rewind;
-            }
-        }
-        return isUncompared(d, wanted) ? null : repoint(d, wanted);
+        boolean pending = d.memory.rewind.isPending() && d.notYet(Rule.FOLLOW);
+        return d.firstIfAny(
+                () -> pending ? RewindRules.decide(d, view, leader) : null,
+                () -> isUncompared(d, wanted) ? null : repoint(d, wanted));
     }
 
-    private static @Nullable Decision standby(
-            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
+    private @Nullable Decision standby(LocalPostgres.Standby standby) {
         ElectionState.positionIsFinal(d, null);
         SteppingDown.end(d);
         ElectionState.winsUnder(d, null);
-        StarvedStandby.repair(d, s.view(), s.leader());
-        Upstream wanted = d.upstream(s.view(), s.leader());
+        StarvedStandby.repair(d, view, leader);
+        Upstream wanted = d.upstream(view, leader);
         if (d.paused() && wanted.isNone()) {
             return null;
         }
-        suspectNewTimeline(d, s, standby);
-        if (d.memory.rewind.isPending() || d.memory.rewind instanceof RewindState.Failed) {
-            Decision rewind = RewindRules.decide(d, s.view(), s.leader());
-            if (rewind != null) {
-                return rewind;
-            }
+        suspectNewTimeline(standby);
+        Decision rewind = d.memory.rewind.isOpen() ? RewindRules.decide(d, view, leader) : null;
+        if (rewind != null) {
+            return rewind;
         }
         if (!wanted.equals(standby.upstream())) {
             return isUncompared(d, wanted)
@@ -108,29 +100,23 @@ public final class FollowerRules {
                 && d.notYet(Rule.RESUME_REPLAY)) {
             return d.operate(Rule.RESUME_REPLAY, new PostgresOrder.ResumeReplay());
         }
-        return MissingWalRules.decide(d, s.view(), s.leader());
+        return new MissingWalRules(d, view, leader).decide();
     }
 
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
-    private static void suspectNewTimeline(
-            DecisionContext d, Situation.Following s, LocalPostgres.Standby standby) {
+    private void suspectNewTimeline(LocalPostgres.Standby standby) {
         if ((standby.isStreaming() && !Timelines.conflictsWithLeader(d.seen))
-                || d.memory.rewind.isPending()
-                || d.memory.rewind instanceof RewindState.Failed) {
+                || d.memory.rewind.isOpen()) {
             return;
         }
-        MemberStatus leader = s.view().member(s.leader());
-        boolean newer =
-                leader != null
-                        && leader.timeline() != null
-                        && standby.server().timeline() != null
-                        && leader.timeline().isAfter(standby.server().timeline());
+        MemberStatus leading = view.member(leader);
+        boolean newer = isOnNewerTimeline(leading, standby);
         // Streaming would mix two branches, and the leader's key shows this before its promotion.
         boolean elsewhere =
-                Timelines.isOffLeadersBranch(s.view(), d.seen.data().lineage(), standby.position());
+                Timelines.isOffLeadersBranch(view, d.seen.data().lineage(), standby.position());
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
-        if (newer || elsewhere || (unchecked && leader != null && leader.isPrimary())) {
+        if (newer || elsewhere || (unchecked && leading != null && leading.isPrimary())) {
             RewindState.suspect(d);
         }
     }
@@ -146,10 +132,7 @@ public final class FollowerRules {
     }
 
     public static @Nullable Decision repoint(DecisionContext d, Upstream wanted) {
-        Object name =
-                wanted instanceof Upstream.Member(MemberName n, _)
-                        ? n
-                        : wanted.isNone() ? "none" : "the remote source";
+        String name = Upstreams.name(wanted);
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
             if (!(d.memory.rewind instanceof RewindState.Needed)) {
@@ -164,47 +147,38 @@ public final class FollowerRules {
                     new PostgresTask.Restart(wanted, d.startTimeout()),
                     name);
         }
-        if (tried instanceof Outcome.OfOrder(OrderResult.Failed(String problem))) {
+        String problem = d.failure(Rule.FOLLOW);
+        if (problem != null) {
             d.because("changing the upstream to " + name + " failed: " + problem);
         }
         return null;
     }
 
     /// The routine work of a standby in every HA cycle, if no other rule applies.
-    public Decision routine(DecisionContext d, Situation.Following s) {
+    public Decision routine() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)) {
             return d.seen.postgres().mayAcceptWrites()
                     ? d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE)
                     : d.holdFor(SOON, Rule.NOT_READY_TO_FOLLOW);
         }
-        Decision duty = CommonRules.perform(d, s.view());
-        if (duty != null) {
-            return duty;
-        }
-        Decision slots = LogicalSlots.copy(d, s.view(), standby);
-        if (slots != null) {
-            return slots;
-        }
-        Decision proof = LogicalSlots.prove(d, s.view(), standby);
-        if (proof != null) {
-            return proof;
-        }
-        if (s.leader().equals(d.me()) && !d.paused()) {
-            return d.hold(Rule.LEASE_NOT_REGAINED);
-        }
-        Decision probe = LeaderProbe.decide(d, s.view());
-        if (probe != null) {
-            return probe;
-        }
-        Duration next = LeaderProbe.limit(d, nextCycleDelay(d, isSettled(d, s.view(), s.leader())));
-        return d.standbyCluster()
-                ? d.holdFor(next, Rule.FOLLOWS_STANDBY_LEADER, s.leader())
-                : d.holdFor(next, Rule.FOLLOWS, s.leader());
+        boolean ownKey = leader.equals(d.me()) && !d.paused();
+        return d.first(
+                () -> CommonRules.perform(d, view),
+                new LogicalSlots(d, view, standby)::copy,
+                new LogicalSlots(d, view, standby)::prove,
+                () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbe.decide(d, view),
+                this::rest);
+    }
+
+    private Decision rest() {
+        Duration next = LeaderProbe.limit(d, nextCycleDelay(isSettled()));
+        return d.holdFor(
+                next, d.standbyCluster() ? Rule.FOLLOWS_STANDBY_LEADER : Rule.FOLLOWS, leader);
     }
 
     /// After a change the member runs cycles more often, so that other members see the result
     /// quickly.
-    private static Duration nextCycleDelay(DecisionContext d, boolean settled) {
+    private Duration nextCycleDelay(boolean settled) {
         WaitState.settles(d, settled);
         return settled
                 ? d.loopWait()
@@ -212,17 +186,19 @@ public final class FollowerRules {
     }
 
     /// Whether the standby streams on the leader's timeline, or has no upstream.
-    private static boolean isSettled(DecisionContext d, ClusterView view, MemberName leader) {
+    private boolean isSettled() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
                 || d.upstream(view, leader).isNone()) {
             return true;
         }
         MemberStatus leading = view.member(leader);
         boolean promoted = leading == null || leading.isPrimary() || d.standbyCluster();
-        Timeline theirs = leading == null ? null : leading.timeline();
-        Timeline mine = standby.server().timeline();
-        return standby.isStreaming()
-                && promoted
-                && (theirs == null || mine == null || !mine.isBefore(theirs));
+        return standby.isStreaming() && promoted && !isOnNewerTimeline(leading, standby);
+    }
+
+    private static boolean isOnNewerTimeline(@Nullable MemberStatus member, LocalPostgres local) {
+        Timeline theirs = member == null ? null : member.timeline();
+        Timeline mine = local.timeline();
+        return theirs != null && mine != null && theirs.isAfter(mine);
     }
 }

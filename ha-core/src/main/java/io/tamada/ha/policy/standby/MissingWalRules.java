@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Observation;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Rules for a standby whose required WAL has been removed, which only a reinitialization can fix.
 /// It is reinitialized only if the configuration allows it, one member at a time, and never if its
 /// data may be needed.
-public final class MissingWalRules {
+public record MissingWalRules(DecisionContext d, ClusterView view, MemberName leader) {
 
     /// An archive may still supply WAL that the upstream has removed.
     private static final Duration ARCHIVE = Duration.ofMinutes(10);
@@ -27,35 +28,28 @@ public final class MissingWalRules {
     /// If WAL is missing again this soon, another reinitialization would not help.
     private static final Duration AGAIN = Duration.ofHours(1);
 
-    private MissingWalRules() {}
-
     /// @return null if the data is kept
-    static @Nullable Decision decide(DecisionContext d, ClusterView view, MemberName leader) {
+    @Nullable Decision decide() {
         MissingWal missing = d.seen.missingWal();
         if (missing == null
                 || !d.permits(Rule.CLONE_FOR_MISSING_WAL)
                 || !mayClone(d.seen, d.memory.standby.clonedForWalNanos())) {
             return null;
         }
-        Decision comparison = compared(d, view, leader);
+        Decision comparison = compared();
         if (comparison != null) {
             return comparison;
         }
-        String obstacle = obstacle(d, view, leader, missing);
-        if (obstacle != null) {
-            d.because("postponing reinitialization: " + obstacle);
-            return null;
+        String obstacle = obstacle(missing);
+        if (obstacle == null) {
+            obstacle = d.seen.failureOf(PostgresTask.Reinitialize.class);
         }
-        String refusal = d.copyFailedNow();
-        if (refusal != null) {
-            d.because("postponing reinitialization: " + refusal);
-            return null;
+        if (obstacle != null) {
+            return d.pass("postponing reinitialization: " + obstacle);
         }
         StandbyState.clonesForWal(d, d.seen.now());
-        return d.begin(
-                Rule.CLONE_FOR_MISSING_WAL,
-                new PostgresTask.Reinitialize(Upstreams.cloneSource(d, view, leader), false),
-                missing.problem());
+        Upstream source = Upstreams.cloneSource(d, view, leader);
+        return RewindRules.reinitialize(d, Rule.CLONE_FOR_MISSING_WAL, source, missing.problem());
     }
 
     /// Whether the configuration allows replacing the data, and it was not replaced recently.
@@ -68,8 +62,7 @@ public final class MissingWalRules {
     }
 
     /// Diverged data may contain the only copy of some commits, and has its own rules.
-    private static @Nullable Decision compared(
-            DecisionContext d, ClusterView view, MemberName leader) {
+    private @Nullable Decision compared() {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
             RewindState.suspect(d);
         }
@@ -77,8 +70,7 @@ public final class MissingWalRules {
     }
 
     /// Returns why the data must be kept for now; null if it may be replaced.
-    private static @Nullable String obstacle(
-            DecisionContext d, ClusterView view, MemberName leader, MissingWal missing) {
+    private @Nullable String obstacle(MissingWal missing) {
         Duration timeout = missing.archive() ? ARCHIVE : d.ttl();
         if (missing.elapsed().compareTo(timeout) < 0) {
             return "waiting up to " + timeout.toSeconds() + " s for the WAL to become available";
@@ -94,12 +86,12 @@ public final class MissingWalRules {
         if (Candidates.syncActive(d, view) && view.sync().value().includes(d.me())) {
             return "this member is a synchronous standby and may be needed";
         }
-        return others(d, view);
+        return others();
     }
 
     /// Members are reinitialized one at a time, in name order. Each publishes that it lacks WAL for
     /// one ttl before it starts, so members that start later know about it.
-    private static @Nullable String others(DecisionContext d, ClusterView view) {
+    private @Nullable String others() {
         for (MemberStatus other : view.members().values()) {
             boolean goesFirst =
                     other.lacksWal()

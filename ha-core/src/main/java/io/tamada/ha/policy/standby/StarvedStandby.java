@@ -13,7 +13,6 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.agent.Waits;
 import io.tamada.ha.policy.recovery.RewindState;
 import java.time.Duration;
@@ -36,20 +35,15 @@ public final class StarvedStandby {
             return StreamMemory.NONE.bypassing(before.bypassUntilNanos());
         }
         boolean starved = standby.position().equals(before.position()) && expectsWal(d, standby);
-        return starved && before.starvedSinceNanos() != null
-                ? before
-                : new StreamMemory(
-                        standby.position(),
-                        d.since(null, starved),
-                        d.seen.now(),
-                        before.bypassUntilNanos());
+        if (starved && before.starvedSinceNanos() != null) {
+            return before;
+        }
+        Long since = d.since(null, starved);
+        return new StreamMemory(standby.position(), since, d.seen.now(), before.bypassUntilNanos());
     }
 
     private static boolean expectsWal(DecisionContext d, LocalPostgres.Standby standby) {
-        ClusterView view =
-                d.seen.store() instanceof StoreAnswer.Seen(ClusterView seen)
-                        ? seen
-                        : ClusterView.EMPTY;
+        ClusterView view = d.seen.viewOrEmpty();
         boolean leads = d.seen.lease() != null;
         boolean hasSource =
                 switch (standby.upstream()) {
@@ -82,23 +76,19 @@ public final class StarvedStandby {
             return;
         }
         StandbyState.repairs(d, stream.repaired(d.seen.now()));
-        if (!d.memory.rewind.isPending() && !(d.memory.rewind instanceof RewindState.Failed)) {
+        if (!d.memory.rewind.isOpen()) {
             // The source may have failed over behind the same address.
             RewindState.suspect(d);
         }
-        MemberStatus leading = leader == null ? null : view.member(leader);
+
         // A member that reads the archive is always behind.
         if (until == null
                 && source != null
                 && !source.tags().noStream()
-                && leading != null
-                && leading.isRunning()) {
+                && Upstreams.isRunning(view, leader)) {
             d.because("no WAL received from " + preferred + ": streaming from the leader instead");
-            StandbyState.repairs(
-                    d,
-                    d.memory.standby.stream()
-                            .bypassing(
-                                    d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0)));
+            long end = d.seen.now() + (isStreaming(source) ? BYPASS.toNanos() : 0);
+            StandbyState.repairs(d, d.memory.standby.stream().bypassing(end));
         }
     }
 

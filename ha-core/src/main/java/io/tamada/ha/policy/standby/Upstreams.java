@@ -10,7 +10,9 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.election.Timelines;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +40,9 @@ public final class Upstreams {
         if (relay != null && !hasDiverged(view, relay)) {
             return ofMember(relay);
         }
-        if (leader == null || leader.equals(d.me())) {
-            return Upstream.none();
-        }
-        return ofMember(view.member(leader));
+        return leader == null || leader.equals(d.me())
+                ? Upstream.none()
+                : ofMember(view.member(leader));
     }
 
     /// Whether the member would send WAL or files of another branch. Earlier releases publish no
@@ -55,16 +56,22 @@ public final class Upstreams {
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
     /// cycle, whose members would receive no WAL.
     public static @Nullable MemberName preferred(ClusterView view, MemberName name, Tags tags) {
-        MemberName next = tags.replicateFrom();
-        Set<MemberName> chain = new HashSet<>();
-        while (next != null && !view.leader().isHeldBy(next) && chain.add(next)) {
-            if (next.equals(name)) {
-                return null;
-            }
+        boolean cycle =
+                chain(view, tags.replicateFrom()).stream()
+                        .takeWhile(next -> !view.leader().isHeldBy(next))
+                        .anyMatch(name::equals);
+        return cycle ? null : tags.replicateFrom();
+    }
+
+    /// Returns a member and those that it is configured to stream from, in that order.
+    public static SequencedSet<MemberName> chain(ClusterView view, @Nullable MemberName first) {
+        SequencedSet<MemberName> chain = new LinkedHashSet<>();
+        MemberName next = first;
+        while (next != null && chain.add(next)) {
             MemberStatus member = view.member(next);
             next = member == null ? null : member.tags().replicateFrom();
         }
-        return tags.replicateFrom();
+        return chain;
     }
 
     /// Returns the source for timeline comparison and rewind: the remote source in a standby
@@ -116,5 +123,17 @@ public final class Upstreams {
         return member == null || member.connUrl() == null
                 ? Upstream.none()
                 : new Upstream.Member(member.name(), member.connUrl());
+    }
+
+    public static boolean isRunning(ClusterView view, @Nullable MemberName name) {
+        MemberStatus member = name == null ? null : view.member(name);
+        return member != null && member.isRunning();
+    }
+
+    /// Returns the source as messages name it.
+    public static String name(Upstream source) {
+        return source instanceof Upstream.Member(MemberName name, _)
+                ? name.value()
+                : source.isNone() ? "none" : "the remote source";
     }
 }

@@ -152,7 +152,7 @@ public final class QuorumPlanner {
         Set<MemberName> a = union(voters, leader == null ? List.of() : List.of(leader));
         Set<MemberName> b = union(sync, List.of(me));
         if (union(a, b).size() > quorum + numsync + 1) {
-            return "quorum " + quorum + " and " + numsync + " are too few for " + a + " and " + b;
+            return "quorum %s and %s are too few for %s and %s".formatted(quorum, numsync, a, b);
         }
         return a.containsAll(b) || b.containsAll(a) ? null : a + " and " + b + " are not nested";
     }

@@ -5,10 +5,12 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.standby.Upstreams;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The standbys that may be synchronous now, and those that have confirmed.
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memory the confirmations to remember
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
-    private record Row(
-            MemberName name, String syncState, Lsn position, int priority, boolean noFailover) {}
+    private record Row(MemberName name, Tags tags, String syncState, Lsn position) {}
 
     public static SyncCandidates of(
             DecisionContext d,
@@ -38,17 +38,20 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             boolean quorum,
             int wanted) {
         List<Row> rows = rows(d, view, p);
-        Set<MemberName> active = quorum ? quorumActive(rows, wanted) : priorityActive(rows, wanted);
+        // A quorum takes further standbys only if they can be promoted.
+        Set<MemberName> active = new TreeSet<>();
+        for (Row row : rows) {
+            if (active.size() < wanted || (quorum && !row.tags().noFailover())) {
+                active.add(row.name());
+            }
+        }
         SyncMemory memory = remembered(d, view, p, rows, quorum);
         Set<MemberName> confirmed = new TreeSet<>(memory.ready());
         confirmed.retainAll(active);
         if (!quorum) {
-            Set<MemberName> sync =
-                    rows.stream()
-                            .filter(r -> r.syncState().equals("sync"))
-                            .map(Row::name)
-                            .collect(Collectors.toSet());
-            confirmed.retainAll(sync);
+            rows.stream()
+                    .filter(row -> !row.syncState().equals("sync"))
+                    .forEach(row -> confirmed.remove(row.name()));
         }
         return new SyncCandidates(active, confirmed, memory);
     }
@@ -57,63 +60,30 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     private static List<Row> rows(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         Map<String, MemberStatus> byName = new HashMap<>();
-        view.members()
-                .values()
-                .forEach(m -> byName.put(m.name().value().toLowerCase(Locale.ROOT), m));
-        Map<MemberName, Row> rows = new HashMap<>();
-        Set<MemberName> streaming = streaming(p, byName);
-        Set<MemberName> excluded = ApplicationNameConflicts.excluded(d, view);
-        for (WalSender sender : p.server().senders()) {
-            MemberStatus m = byName.get(sender.applicationName().toLowerCase(Locale.ROOT));
-            Lsn position = position(sender, p.synchronousCommit());
-            if (m == null
-                    || position == null
-                    || !sender.isStreaming()
-                    || !m.isRunning()
-                    || m.tags().noSync()
-                    || m.name().equals(d.me())
-                    || excluded.contains(m.name())
-                    || cascades(view, m, streaming)) {
-                continue;
-            }
-            rows.put(
-                    m.name(),
-                    new Row(
-                            m.name(),
-                            sender.syncState(),
-                            position,
-                            m.tags().syncPriority(),
-                            m.tags().noFailover()));
+        for (MemberStatus m : view.members().values()) {
+            byName.put(m.name().value().toLowerCase(Locale.ROOT), m);
         }
-        return withinLag(d, p, sorted(rows));
-    }
-
-    private static Set<MemberName> streaming(
-            LocalPostgres.Primary p, Map<String, MemberStatus> byName) {
-        Set<MemberName> names = new HashSet<>();
+        Map<MemberName, Row> rows = new HashMap<>();
+        Set<MemberName> streaming = new HashSet<>();
         for (WalSender sender : p.server().senders()) {
             MemberStatus m = byName.get(sender.applicationName().toLowerCase(Locale.ROOT));
             if (m != null && sender.isStreaming()) {
-                names.add(m.name());
+                streaming.add(m.name());
+                Lsn position = position(sender, p.synchronousCommit());
+                if (position != null && m.isRunning() && !m.tags().noSync()) {
+                    rows.put(m.name(), new Row(m.name(), m.tags(), sender.syncState(), position));
+                }
             }
         }
-        return names;
+        rows.remove(d.me());
+        rows.keySet().removeAll(ApplicationNameConflicts.excluded(d, view));
+        // A member that is configured to stream from one of these will leave this primary.
+        rows.values().removeIf(row -> !Collections.disjoint(streaming, sources(view, row)));
+        return withinLag(d, p, sorted(rows));
     }
 
-    /// Whether the member is configured to stream from another member that streams from this
-    /// primary.
-    private static boolean cascades(
-            ClusterView view, MemberStatus member, Set<MemberName> streaming) {
-        Set<MemberName> visited = new HashSet<>();
-        MemberName from = Upstreams.preferred(view, member.name(), member.tags());
-        while (from != null && visited.add(from)) {
-            if (streaming.contains(from)) {
-                return true;
-            }
-            MemberStatus next = view.member(from);
-            from = next == null ? null : next.tags().replicateFrom();
-        }
-        return false;
+    private static Set<MemberName> sources(ClusterView view, Row row) {
+        return Upstreams.chain(view, Upstreams.preferred(view, row.name(), row.tags()));
     }
 
     private static @Nullable Lsn position(WalSender sender, String synchronousCommit) {
@@ -128,13 +98,15 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
     /// members come last.
     private static List<Row> sorted(Map<MemberName, Row> rows) {
         Comparator<Row> best =
-                Comparator.comparingInt(Row::priority)
+                Comparator.comparingInt((Row row) -> row.tags().syncPriority())
                         .thenComparing(Row::syncState)
                         .thenComparing(Row::position)
                         .reversed()
                         .thenComparing(Row::name);
         return rows.values().stream()
-                .sorted(Comparator.comparing(Row::noFailover).thenComparing(best))
+                .sorted(
+                        Comparator.comparing((Row row) -> row.tags().noFailover())
+                                .thenComparing(best))
                 .toList();
     }
 
@@ -145,31 +117,9 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         if (limit <= 0 || rows.isEmpty()) {
             return rows;
         }
-        Lsn best =
-                rows.size() == 1
-                        ? p.position()
-                        : rows.stream()
-                                .map(Row::position)
-                                .max(Comparator.naturalOrder())
-                                .orElse(Lsn.ZERO);
+        Lsn ahead = Collections.max(rows, Comparator.comparing(Row::position)).position();
+        Lsn best = rows.size() == 1 ? p.position() : ahead;
         return rows.stream().filter(r -> best.minus(r.position()) <= limit).toList();
-    }
-
-    private static Set<MemberName> priorityActive(List<Row> rows, int wanted) {
-        return rows.stream()
-                .limit(wanted)
-                .map(Row::name)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static Set<MemberName> quorumActive(List<Row> rows, int wanted) {
-        List<MemberName> active = new ArrayList<>();
-        for (Row row : rows) {
-            if (!row.noFailover() || active.size() < wanted) {
-                active.add(row.name());
-            }
-        }
-        return new TreeSet<>(active);
     }
 
     // ---- confirmations
@@ -187,6 +137,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         Set<MemberName> listed = running.members();
         Set<MemberName> ready = new HashSet<>(before.ready());
         Lsn safe = before.safe();
+        SyncState key = view.sync().value();
         if (!before.names().equals(p.synchronousStandbyNames())) {
             safe = p.position();
             if (quorum || SyncNames.parse(before.names()).kind() == SyncNames.Kind.QUORUM) {
@@ -201,10 +152,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             }
             boolean reached = !row.position().isBefore(safe);
             boolean inKey =
-                    !quorum
-                            && view.sync().value().quorum() == 0
-                            && view.sync().value().isLeader(d.me())
-                            && view.sync().value().lists(row.name());
+                    !quorum && key.quorum() == 0 && key.isLeader(d.me()) && key.lists(row.name());
             boolean counts = row.syncState().equals(quorum ? "quorum" : "sync");
             if (inKey || (reached && counts)) {
                 ready.add(row.name());

@@ -1,7 +1,5 @@
 package io.tamada.ha.policy.sync;
 
-import io.tamada.ha.dcs.DcsEntry;
-import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
@@ -36,11 +34,7 @@ public final class SyncGuarantee {
             return null;
         }
         ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
-        return d.write(
-                Rule.SYNC_KEY_VOID,
-                new DcsEntry.Sync(SyncState.of(d.me(), Set.of(), 0)),
-                Precondition.at(view.sync().revision()),
-                breach);
+        return d.writeSync(Rule.SYNC_KEY_VOID, view, SyncState.of(d.me(), Set.of(), 0), breach);
     }
 
     private static @Nullable String breach(
@@ -50,10 +44,8 @@ public final class SyncGuarantee {
         int number = Math.min(running.number(), named.size());
         if (running.hasWildcard()
                 || !QuorumPlanner.isSafe(d.me(), view.sync().value(), number, named)) {
-            return "commits wait for '"
-                    + p.synchronousStandbyNames()
-                    + "', not for "
-                    + view.sync().value().standbys();
+            return "commits wait for '%s', not for %s"
+                    .formatted(p.synchronousStandbyNames(), view.sync().value().standbys());
         }
         named.retainAll(ApplicationNameConflicts.of(d.seen, view, d.memory.replication.senders()));
         return named.isEmpty() ? null : "another client replicates under the name of " + named;

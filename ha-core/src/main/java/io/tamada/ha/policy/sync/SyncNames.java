@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Formats and parses `synchronous_standby_names`, in the form that PostgreSQL and Patroni expect.
@@ -24,6 +25,13 @@ public record SyncNames(Kind kind, int number, List<String> names) {
     public static final SyncNames OFF = new SyncNames(Kind.OFF, 0, List.of());
 
     private static final Pattern BARE = Pattern.compile("[A-Za-z_][A-Za-z_0-9$]*");
+
+    private static final Pattern NAME =
+            Pattern.compile("\\*|\"(?:[^\"]|\"\")*+\"|[\\p{L}_$][\\p{L}\\p{Nd}_$]*+");
+    private static final Pattern PLAIN =
+            Pattern.compile("\\s*+(?:%1$s)\\s*+(?:,\\s*+(?:%1$s)\\s*+)*+".formatted(NAME));
+    private static final Pattern NUMBERED =
+            Pattern.compile("(?i)\\s*(?:(ANY|FIRST)\\s+)?(\\d{1,6})\\s*\\((" + PLAIN + ")\\)\\s*");
 
     public SyncNames {
         names = List.copyOf(names);
@@ -73,127 +81,23 @@ public record SyncNames(Kind kind, int number, List<String> names) {
 
     /// Parses the setting. An invalid value is treated as off.
     public static SyncNames parse(String text) {
-        Parser parser = new Parser(text);
-        SyncNames result = parser.setting();
-        return result == null ? OFF : result;
+        Matcher numbered = NUMBERED.matcher(text);
+        if (!numbered.matches()) {
+            return PLAIN.matcher(text).matches()
+                    ? new SyncNames(Kind.PRIORITY, 1, names(text))
+                    : OFF;
+        }
+        Kind kind = "ANY".equalsIgnoreCase(numbered.group(1)) ? Kind.QUORUM : Kind.PRIORITY;
+        return new SyncNames(kind, Integer.parseInt(numbered.group(2)), names(numbered.group(3)));
     }
 
-    private static final class Parser {
-        private final String text;
-        private int at;
+    private static List<String> names(String list) {
+        return NAME.matcher(list).results().map(name -> unquote(name.group())).toList();
+    }
 
-        Parser(String text) {
-            this.text = text;
-        }
-
-        @org.jspecify.annotations.Nullable
-        SyncNames setting() {
-            skipSpace();
-            if (at == text.length()) {
-                return OFF;
-            }
-            int start = at;
-            String first = word();
-            if (first != null && first.equalsIgnoreCase("ANY") && numberAhead()) {
-                return numbered(Kind.QUORUM);
-            }
-            if (first != null && first.equalsIgnoreCase("FIRST") && numberAhead()) {
-                return numbered(Kind.PRIORITY);
-            }
-            at = start;
-            if (numberAhead()) {
-                return numbered(Kind.PRIORITY);
-            }
-            List<String> names = list();
-            return names == null || at != text.length()
-                    ? null
-                    : new SyncNames(Kind.PRIORITY, 1, names);
-        }
-
-        private @org.jspecify.annotations.Nullable SyncNames numbered(Kind kind) {
-            skipSpace();
-            int start = at;
-            while (at < text.length() && Character.isDigit(text.charAt(at))) {
-                at++;
-            }
-            if (at - start > 6) {
-                return null;
-            }
-            int number = Integer.parseInt(text, start, at, 10);
-            skipSpace();
-            if (!take('(')) {
-                return null;
-            }
-            List<String> names = list();
-            return names == null || !take(')') || at != text.length()
-                    ? null
-                    : new SyncNames(kind, number, names);
-        }
-
-        private boolean numberAhead() {
-            skipSpace();
-            return at < text.length() && Character.isDigit(text.charAt(at));
-        }
-
-        private @org.jspecify.annotations.Nullable List<String> list() {
-            List<String> names = new ArrayList<>();
-            do {
-                skipSpace();
-                String name = at < text.length() && text.charAt(at) == '"' ? quoted() : word();
-                if (name == null) {
-                    return null;
-                }
-                names.add(name);
-                skipSpace();
-            } while (take(','));
-            return names;
-        }
-
-        private @org.jspecify.annotations.Nullable String word() {
-            if (at < text.length() && text.charAt(at) == '*') {
-                at++;
-                return "*";
-            }
-            int start = at;
-            while (at < text.length()
-                    && (Character.isLetterOrDigit(text.charAt(at))
-                            || "_$".indexOf(text.charAt(at)) >= 0)) {
-                at++;
-            }
-            boolean number = start < text.length() && Character.isDigit(text.charAt(start));
-            return at == start || number ? null : text.substring(start, at);
-        }
-
-        private @org.jspecify.annotations.Nullable String quoted() {
-            StringBuilder name = new StringBuilder();
-            at++;
-            while (at < text.length()) {
-                char c = text.charAt(at++);
-                if (c != '"') {
-                    name.append(c);
-                } else if (at < text.length() && text.charAt(at) == '"') {
-                    name.append('"');
-                    at++;
-                } else {
-                    return name.toString();
-                }
-            }
-            return null;
-        }
-
-        private boolean take(char c) {
-            if (at < text.length() && text.charAt(at) == c) {
-                at++;
-                skipSpace();
-                return true;
-            }
-            return false;
-        }
-
-        private void skipSpace() {
-            while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-                at++;
-            }
-        }
+    private static String unquote(String name) {
+        return name.startsWith("\"")
+                ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+                : name;
     }
 }

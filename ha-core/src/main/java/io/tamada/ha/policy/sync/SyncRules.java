@@ -1,93 +1,70 @@
 package io.tamada.ha.policy.sync;
 
-import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.leader.LeaderState;
-import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Rules that keep `synchronous_standby_names` and `/sync` consistent on the primary, one safe step
 /// at a time.
-public final class SyncRules {
+public record SyncRules(DecisionContext d, ClusterView view) {
 
     /// Returns the next step; settled if synchronous mode is off.
-    public SyncStep next(DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+    public SyncStep next(LocalPostgres.Primary p) {
         ReplicationMode mode = d.seen.settings().replication();
-        return mode.isSynchronous() ? next(d, view, p, mode) : new SyncStep.Settled();
+        if (!mode.isSynchronous()) {
+            return new SyncStep.Settled();
+        }
+        boolean quorum = mode.isQuorum() && knowsQuorums(p);
+        SyncCandidates found = SyncCandidates.of(d, view, p, quorum, mode.wanted());
+        ReplicationState.confirmed(d, found.memory());
+        SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
+        SyncState key = view.sync().value();
+        return quorum
+                ? new QuorumSteps(d.me(), key, running, found, mode).next()
+                : PriorityPlanner.next(
+                        d.me(), key, running, found.active(), found.confirmed(), mode.isStrict());
     }
 
-    public @Nullable Decision decide(DecisionContext d, ClusterView view, SyncStep next) {
-        if (refused(d, Rule.SYNC_KEY)
-                || refused(d, Rule.SYNC_KEY_VOID)
-                || refused(d, Rule.SYNC_OFF)) {
+    public @Nullable Decision decide(SyncStep next) {
+        if (refused(Rule.SYNC_KEY) || refused(Rule.SYNC_KEY_VOID) || refused(Rule.SYNC_OFF)) {
             return null;
         }
         if (!d.seen.settings().replication().isSynchronous()) {
-            return switchOff(d, view);
+            return switchOff();
         }
         return switch (next) {
             case SyncStep.WriteKey(SyncState state) ->
-                    d.write(
-                            Rule.SYNC_KEY,
-                            new DcsEntry.Sync(state),
-                            Precondition.at(view.sync().revision()),
-                            state.standbys(),
-                            state.quorum());
+                    d.writeSync(Rule.SYNC_KEY, view, state, state.standbys(), state.quorum());
             case SyncStep.SetNames(String names) ->
-                    failed(d, Rule.SYNC_NAMES)
-                            ? null
-                            : d.operate(
-                                    Rule.SYNC_NAMES,
-                                    new PostgresOrder.SetSynchronousStandbys(names),
-                                    names);
+                    d.failure(Rule.SYNC_NAMES) == null ? setNames(Rule.SYNC_NAMES, names) : null;
             case SyncStep.Lacking() -> {
                 d.warn(
                         "No active replication connections from Patroni members and synchronous_mode_strict is"
                                 + " requested; commits will wait");
                 yield null;
             }
-            case SyncStep.Await(String what) -> {
-                d.because("synchronous replication is waiting for " + what);
-                yield null;
-            }
+            case SyncStep.Await(String what) ->
+                    d.pass("synchronous replication is waiting for " + what);
             case SyncStep.Settled() -> null;
         };
-    }
-
-    private static SyncStep next(
-            DecisionContext d, ClusterView view, LocalPostgres.Primary p, ReplicationMode mode) {
-        boolean quorum = mode.isQuorum() && knowsQuorums(p);
-        SyncCandidates candidates = SyncCandidates.of(d, view, p, quorum, mode.wanted());
-        ReplicationState.confirmed(d, candidates.memory());
-        SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
-        SyncState key = view.sync().value();
-        return quorum
-                ? quorumStep(d.me(), key, running, candidates, mode)
-                : PriorityPlanner.next(
-                        d.me(),
-                        key,
-                        running,
-                        candidates.active(),
-                        candidates.confirmed(),
-                        mode.isStrict());
     }
 
     /// Versions before 10 would not restart with `ANY` in their configuration.
@@ -96,143 +73,32 @@ public final class SyncRules {
         return server != null && server.version() >= 100_000;
     }
 
-    /// Returns the next step in quorum mode.
-    ///
-    /// @param running the current `synchronous_standby_names`
-    public static SyncStep quorumStep(
-            MemberName me,
-            SyncState key,
-            SyncNames running,
-            SyncCandidates candidates,
-            ReplicationMode mode) {
-        if (!key.isActive()) {
-            return new SyncStep.WriteKey(SyncState.of(me, Set.of(), 0));
-        }
-        if (mode.isStrict() && key.isLeader(me) && candidates.active().isEmpty()) {
-            int number = Math.max(1, key.standbys().size() - key.quorum());
-            String names = SyncNames.format(true, number, key.standbys());
-            return running.equals(SyncNames.parse(names))
-                    ? new SyncStep.Lacking()
-                    : new SyncStep.SetNames(names);
-        }
-        List<QuorumPlanner.Step> steps =
-                QuorumPlanner.plan(
-                        new QuorumPlanner.Input(
-                                me,
-                                key,
-                                running,
-                                candidates.active(),
-                                candidates.confirmed().size(),
-                                mode.wanted()));
-        for (QuorumPlanner.Step step : steps) {
-            SyncStep possible = possible(me, key, running, step, candidates, mode);
-            if (possible != null) {
-                return possible;
-            }
-        }
-        // Under a setting left over from priority mode, no standby ever confirms for a quorum.
-        if (running.kind() == SyncNames.Kind.PRIORITY && !running.members().isEmpty()) {
-            var sameAsAny = new QuorumPlanner.Step.Names(running.number(), running.members());
-            SyncStep possible = possible(me, key, running, sameAsAny, candidates, mode);
-            if (possible != null) {
-                return possible;
-            }
-        }
-        return steps.isEmpty() ? atRest(key, running, candidates, mode) : await(candidates);
-    }
-
-    /// The plan has no more steps.
-    private static SyncStep atRest(
-            SyncState key, SyncNames running, SyncCandidates candidates, ReplicationMode mode) {
-        int active = candidates.active().size();
-        boolean nobody = active == 0 && key.standbys().isEmpty();
-        if (nobody && !mode.isStrict() && running.kind() != SyncNames.Kind.OFF) {
-            return new SyncStep.SetNames("");
-        }
-        return key.quorum() == active - Math.min(mode.wanted(), active)
-                ? new SyncStep.Settled()
-                : await(candidates);
-    }
-
-    private static SyncStep await(SyncCandidates candidates) {
-        return new SyncStep.Await("standbys " + candidates.active() + " to confirm");
-    }
-
-    /// Returns a step of the plan if it is safe while the preceding steps are blocked.
-    private static @Nullable SyncStep possible(
-            MemberName me,
-            SyncState key,
-            SyncNames running,
-            QuorumPlanner.Step step,
-            SyncCandidates candidates,
-            ReplicationMode mode) {
-        return switch (step) {
-            case QuorumPlanner.Step.Key(SyncState state) ->
-                    keyThatCovers(me, key, state, candidates);
-            case QuorumPlanner.Step.Names(int number, var standbys) -> {
-                // In strict mode, commits also wait between losing the last standby and gaining the
-                // next.
-                String names =
-                        SyncNames.format(true, Math.max(number, mode.isStrict() ? 1 : 0), standbys);
-                boolean same = running.equals(SyncNames.parse(names));
-                yield !same && QuorumPlanner.isSafe(me, key, number, standbys)
-                        ? new SyncStep.SetNames(names)
-                        : null;
-            }
-            case QuorumPlanner.Step.Restart() -> null;
-        };
-    }
-
-    /// Commits from before the last change of the setting were acknowledged under different rules.
-    /// Until the standbys have confirmed, the quorum must be large enough to cover those commits
-    /// too.
-    private static @Nullable SyncStep keyThatCovers(
-            MemberName me, SyncState key, SyncState wanted, SyncCandidates candidates) {
-        int quorum =
-                Math.max(
-                        wanted.quorum(),
-                        QuorumPlanner.leastQuorum(
-                                me, key, wanted.standbys(), candidates.memory().ready()));
-        boolean possible = quorum == 0 || quorum < wanted.standbys().size();
-        SyncState covering =
-                possible && wanted.leader() != null
-                        ? SyncState.of(wanted.leader(), wanted.standbys(), quorum)
-                        : key;
-        return covering.equals(key) ? null : new SyncStep.WriteKey(covering);
-    }
-
     // ---- disabling
 
     /// Removes the key before the setting, so that the key never claims a guarantee that does not
     /// hold.
-    private static @Nullable Decision switchOff(DecisionContext d, ClusterView view) {
+    private @Nullable Decision switchOff() {
         Versioned<SyncState> key = view.sync();
         if (key.value().isActive() && d.notYet(Rule.SYNC_OFF)) {
-            return d.coordinate(
-                    Rule.SYNC_OFF,
-                    new CoordinationStep.Delete(DcsKey.SYNC, Precondition.at(key.revision())));
+            return d.delete(Rule.SYNC_OFF, DcsKey.SYNC, Precondition.at(key.revision()));
         }
         // The key may have been deleted without a response, and changing the setting may fail.
         // Commits would then keep waiting for standbys that are no longer managed.
         boolean named =
                 d.applied(Rule.SYNC_OFF) || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
         if (named && d.notYet(Rule.SYNC_NAMES_OFF)) {
-            return d.operate(
-                    Rule.SYNC_NAMES_OFF, new PostgresOrder.SetSynchronousStandbys(ownNames(d)));
+            return setNames(Rule.SYNC_NAMES_OFF, ownNames());
         }
-        if (!failed(d, Rule.SYNC_NAMES_OFF)) {
+        if (d.failure(Rule.SYNC_NAMES_OFF) == null) {
             ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
         }
         return null;
     }
 
     /// Returns the value from the user's own parameters.
-    private static String ownNames(DecisionContext d) {
-        Object own =
-                d.seen.settings()
-                        .document()
-                        .at("postgresql", "parameters", "synchronous_standby_names");
-        return own == null ? "" : own.toString();
+    private String ownNames() {
+        ConfigDocument own = d.seen.settings().document().section("postgresql", "parameters");
+        return Objects.toString(own.at("synchronous_standby_names"), "");
     }
 
     // ---- before promotion
@@ -240,11 +106,11 @@ public final class SyncRules {
     /// Prepares the key and the setting before this standby accepts its first write.
     ///
     /// @return null if it may be promoted
-    public @Nullable Decision beforePromotion(DecisionContext d, ClusterView view) {
+    public @Nullable Decision beforePromotion() {
         ReplicationMode mode = d.seen.settings().replication();
         ReplicationState.confirmed(d, SyncMemory.UNKNOWN);
         if (!mode.isSynchronous()) {
-            return namesBeforePromotion(d, ownNames(d));
+            return namesBeforePromotion(ownNames());
         }
         SyncState key = view.sync().value();
         Set<MemberName> others = others(d.me(), key);
@@ -253,19 +119,19 @@ public final class SyncRules {
             // could return alone and assume that it was the last leader.
             SyncState mine =
                     key.isActive() ? SyncState.of(d.me(), others, key.quorum()) : SyncState.EMPTY;
-            Decision claim = mine.equals(key) ? null : claimKey(d, view, mine);
+            Decision claim = mine.equals(key) ? null : claimKey(mine);
             return claim != null
                     ? claim
-                    : namesBeforePromotion(d, quorumNames(d.me(), key, mode.isStrict()));
+                    : namesBeforePromotion(quorumNames(d.me(), key, mode.isStrict()));
         }
         // Not every voter has the commits that a quorum confirmed.
         Set<MemberName> heirs = mode.isStrict() && key.quorum() == 0 ? others : Set.of();
-        Decision claim = claimKey(d, view, SyncState.of(d.me(), heirs, 0));
+        Decision claim = claimKey(SyncState.of(d.me(), heirs, 0));
         if (claim != null) {
             return claim;
         }
         int number = mode.isStrict() ? Math.max(1, heirs.size()) : 0;
-        return namesBeforePromotion(d, SyncNames.format(false, number, heirs));
+        return namesBeforePromotion(SyncNames.format(false, number, heirs));
     }
 
     /// Returns all other members in the key.
@@ -279,9 +145,8 @@ public final class SyncRules {
     }
 
     /// @return null if the key was written in this HA cycle
-    private static @Nullable Decision claimKey(
-            DecisionContext d, ClusterView view, SyncState mine) {
-        if (refused(d, Rule.SYNC_KEY_BEFORE_PROMOTION)) {
+    private @Nullable Decision claimKey(SyncState mine) {
+        if (refused(Rule.SYNC_KEY_BEFORE_PROMOTION)) {
             return d.holdFor(Duration.ofMillis(200), Rule.SYNC_KEY_CHANGED);
         }
         SyncState key = view.sync().value();
@@ -289,10 +154,7 @@ public final class SyncRules {
             LeaderState.replacesSyncKey(d, key);
         }
         return d.notYet(Rule.SYNC_KEY_BEFORE_PROMOTION)
-                ? d.write(
-                        Rule.SYNC_KEY_BEFORE_PROMOTION,
-                        new DcsEntry.Sync(mine),
-                        Precondition.at(view.sync().revision()))
+                ? d.writeSync(Rule.SYNC_KEY_BEFORE_PROMOTION, view, mine)
                 : null;
     }
 
@@ -314,27 +176,23 @@ public final class SyncRules {
                 : SyncNames.format(true, Math.min(number, Math.max(1, all.size())), all);
     }
 
-    private static @Nullable Decision namesBeforePromotion(DecisionContext d, String names) {
-        if (d.outcome(Rule.SYNC_NAMES_BEFORE_PROMOTION)
-                        instanceof Outcome.OfOrder(OrderResult.Failed(String problem))
-                && d.seen.settings().replication().isSynchronous()) {
+    private @Nullable Decision namesBeforePromotion(String names) {
+        String problem = d.failure(Rule.SYNC_NAMES_BEFORE_PROMOTION);
+        if (problem != null && d.seen.settings().replication().isSynchronous()) {
             // Its first commits would be acknowledged without the required standbys.
             ElectionState.staysOut(d, true);
             return d.release(Rule.SYNC_NAMES_NOT_SET, null, problem);
         }
         return d.notYet(Rule.SYNC_NAMES_BEFORE_PROMOTION)
-                ? d.operate(
-                        Rule.SYNC_NAMES_BEFORE_PROMOTION,
-                        new PostgresOrder.SetSynchronousStandbys(names),
-                        names)
+                ? setNames(Rule.SYNC_NAMES_BEFORE_PROMOTION, names)
                 : null;
     }
 
-    private static boolean refused(DecisionContext d, Rule rule) {
+    private boolean refused(Rule rule) {
         return d.outcome(rule) instanceof Outcome.OfWrite(var result) && !result.isApplied();
     }
 
-    private static boolean failed(DecisionContext d, Rule rule) {
-        return d.outcome(rule) instanceof Outcome.OfOrder(OrderResult.Failed _);
+    private Decision setNames(Rule rule, String names) {
+        return d.operate(rule, new PostgresOrder.SetSynchronousStandbys(names), names);
     }
 }

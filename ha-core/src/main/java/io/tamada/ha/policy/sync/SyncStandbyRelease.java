@@ -20,7 +20,8 @@ public final class SyncStandbyRelease {
     /// @return null if the standby may stop
     public static @Nullable Decision request(DecisionContext d, ClusterView view) {
         boolean onDuty =
-                Candidates.syncActive(d, view)
+                d.seen.lease() == null
+                        && Candidates.syncActive(d, view)
                         && !view.sync().value().isLeader(d.me())
                         && view.sync().value().lists(d.me())
                         && !view.isLeaderless();
@@ -28,14 +29,9 @@ public final class SyncStandbyRelease {
             return null;
         }
         RequestState.releasesSyncDuty(d, true);
-        if (d.hasLasted(
-                d.memory.requests.syncDutyReleasedAtNanos(), d.loopWait().multipliedBy(2))) {
-            d.because(
-                    "still a synchronous standby after "
-                            + d.loopWait().multipliedBy(2).toSeconds()
-                            + " s");
-            return null;
-        }
-        return d.holdFor(SOON, Rule.GIVES_BACK_SYNC_DUTY);
+        Duration limit = d.loopWait().multipliedBy(2);
+        return d.hasLasted(d.memory.requests.syncDutyReleasedAtNanos(), limit)
+                ? d.pass("still a synchronous standby after " + limit.toSeconds() + " s")
+                : d.holdFor(SOON, Rule.GIVES_BACK_SYNC_DUTY);
     }
 }

@@ -1,0 +1,278 @@
+package io.tamada.ha.policy.election;
+
+import static io.tamada.ha.policy.election.ElectionRules.SOON;
+
+import io.tamada.ha.health.Objection.Reason;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.leader.Handover;
+import io.tamada.ha.policy.leader.SuccessionRules;
+import io.tamada.ha.policy.lease.LeaseState;
+import io.tamada.ha.policy.lease.Votes;
+import io.tamada.ha.port.PostgresOrder;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The race of a standby that may be promoted: it makes its WAL position final, compares it with
+/// the other members, and acquires the lease if it is the best or the requested candidate.
+///
+/// @param view the keys that can be trusted
+/// @param request the switchover or failover that is due; null for none
+record LeaderRace(
+        DecisionContext d,
+        ClusterView view,
+        LocalPostgres.Standby standby,
+        @Nullable FailoverRequest request) {
+    /// The polling interval while WAL positions are about to become final.
+    private static final Duration VERY_SOON = Duration.ofMillis(50);
+
+    private static final Duration AT_ONCE = Duration.ofMillis(1);
+
+    /// How long a race waits for the local and remote WAL receivers to stop.
+    private static final Duration REVOKE_LIMIT = Duration.ofSeconds(1);
+
+    Decision decide() {
+        boolean lossAccepted = request instanceof FailoverRequest.Failover;
+        boolean appointed = request != null && d.me().equals(request.target());
+        boolean hasAll =
+                Handover.isComplete(d, view, request, standby.position())
+                        && !keysAreInDoubt()
+                        && !Candidates.quorumActive(d, view);
+        if (appointed && (lossAccepted || hasAll)) {
+            // No comparison is needed, except in a switchover in quorum mode, where a single
+            // voter may lack commits that others confirmed.
+            String unfit = lossAccepted ? null : Candidates.unfit(d, view, standby, true);
+            return unfit == null ? acquire() : notBest(unfit);
+        }
+        Decision revoked = stopReceiver();
+        if (revoked != null) {
+            return revoked;
+        }
+        if (Handover.isIncomplete(d, view, request, standby.position())
+                && !ElectionRules.handedOver(d, view, request)
+                && !d.raceLasts(d.ttl())) {
+            return notBest("the last WAL of the former leader is missing");
+        }
+        if (request != null && !appointed) {
+            return requested(request.target());
+        }
+        String unfit = Candidates.unfit(d, view, standby, true);
+        return unfit != null
+                ? notBest(unfit)
+                : race(racePeers(), ElectionRules.formerLeader(d, view));
+    }
+
+    /// Stops the WAL receiver before positions are compared, so that the local position is final.
+    private @Nullable Decision stopReceiver() {
+        if (d.standbyCluster()) {
+            return null;
+        }
+        String generation = generation();
+        boolean published = Objects.equals(d.memory.election.generation(), generation);
+        boolean waitedEnough = d.raceLasts(REVOKE_LIMIT);
+        if (published && (!standby.isStreaming() || waitedEnough)) {
+            return null;
+        }
+        boolean attached = standby.isStreaming() || !Upstream.none().equals(standby.upstream());
+        if (attached && d.notYet(Rule.STOP_RECEIVER)) {
+            return d.operate(Rule.STOP_RECEIVER, new PostgresOrder.Follow(Upstream.none(), false));
+        }
+        if (standby.isStreaming() && !waitedEnough) {
+            return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
+        }
+        ElectionState.positionIsFinal(d, generation);
+        // End the cycle here, so that the position is published as final before peers request
+        // it.
+        return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
+    }
+
+    /// Returns an identifier of the ended lease that is the same on all members.
+    private String generation() {
+        ClusterView before = d.memory.cluster.lastHealthy();
+        return before != null
+                        && before.leader()
+                                instanceof LeaderKey.HeldBy(MemberName name, _, String session)
+                ? name + "@" + session
+                : "none";
+    }
+
+    private Decision requested(@Nullable MemberName target) {
+        Lsn mine = standby.position();
+        MemberName from =
+                request instanceof FailoverRequest.Switchover(MemberName leader, _, _, _)
+                        ? leader
+                        : null;
+        Decision waiting =
+                target != null && !ElectionRules.requestHasHadItsTurn(d)
+                        ? waitForCandidate(target)
+                        : null;
+        if (waiting != null) {
+            return waiting;
+        }
+        String unfit = Candidates.unfit(d, view, standby, true);
+        if (unfit != null) {
+            return notBest(unfit);
+        }
+        if (d.paused()) {
+            return acquire();
+        }
+        boolean quorum = Candidates.quorumActive(d, view);
+        if (d.me().equals(from)) {
+            Decision others = leaveItToOthers(mine, target);
+            if (others != null) {
+                return others;
+            }
+            if (!quorum) {
+                return acquire();
+            }
+        }
+        // The successor may have been the leader and then failed. In that case votes are needed to
+        // find its acknowledged commits, and the former leader's vote counts.
+        boolean all =
+                (quorum && d.raceLasts(REVOKE_LIMIT))
+                        || Handover.isIncomplete(d, view, request, mine);
+        Collection<Peer> peers =
+                racePeers().stream().filter(p -> all || !p.name().equals(from)).toList();
+        return race(peers, from);
+    }
+
+    /// A healthy requested candidate takes precedence for up to one ttl.
+    private @Nullable Decision waitForCandidate(MemberName target) {
+        Peer peer = Candidates.allKnownPeers(d, view).get(target);
+        if (peer == null) {
+            return d.pass("the requested candidate " + target + " does not exist");
+        }
+        Decision question = d.askMissing(Rule.ASK_CANDIDATE, Set.of(peer));
+        if (question != null) {
+            return question;
+        }
+        Set<Reason> unhealthy = Set.of(Reason.NOFAILOVER, Reason.OBSTACLE);
+        if (d.answerOf(target) instanceof Answered a
+                && Candidates.eligibility(d, view).first(target, a, unhealthy) == null) {
+            // A candidate that has received all WAL does not stop its receiver for a comparison.
+            boolean compares =
+                    a.leaseGeneration() != null
+                            && a.leaseGeneration().equals(d.memory.election.generation());
+            if (compares
+                    && a.position().isBefore(standby.position())
+                    && !(request instanceof FailoverRequest.Failover)) {
+                return d.pass(
+                        "the requested candidate " + target + " has less WAL than this member");
+            }
+            return d.holdFor(SOON, Rule.CANDIDATE_GOES_FIRST, target);
+        }
+        return d.pass("the requested candidate " + target + " is not healthy");
+    }
+
+    /// The demoted leader takes over again only if no other member can, or none does within one
+    /// ttl.
+    private @Nullable Decision leaveItToOthers(Lsn mine, @Nullable MemberName sickCandidate) {
+        Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
+        return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, atLeast)) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.Yes _ when !ElectionRules.requestHasHadItsTurn(d) ->
+                    d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
+            case SuccessionRules.Answer.Yes _, SuccessionRules.Answer.No _ -> null;
+        };
+    }
+
+    // ---- leader race
+
+    private Collection<Peer> racePeers() {
+        boolean sync = Candidates.syncActive(d, view);
+        SyncState state = view.sync().value();
+        return Candidates.allKnownPeers(d, view).values().stream()
+                .filter(p -> !sync || state.includes(p.name()))
+                .toList();
+    }
+
+    private Decision race(Collection<Peer> listed, @Nullable MemberName formerLeader) {
+        Set<MemberName> rivals =
+                OutdatedDcs.rivals(d, d.storedView(), Timelines.number(standby.timeline()));
+        Collection<Peer> peers = withRivals(listed, rivals);
+        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        if (question != null) {
+            return question;
+        }
+        if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(p -> positionMayGrow(p))) {
+            return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
+        }
+        notCompared(peers);
+        String reason = new Comparison(d, view, standby, formerLeader).objection(peers);
+        if (reason != null) {
+            return notBest(reason);
+        }
+        Set<MemberName> unheard = OutdatedDcs.unheard(d, d.storedView(), standby.timeline());
+        if (!unheard.isEmpty()) {
+            return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard);
+        }
+        Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
+        return awaited.isEmpty() ? acquire() : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
+    }
+
+    private boolean keysAreInDoubt() {
+        return d.memory.lease.isDoubted() || OutdatedDcs.isOutdated(d, d.storedView());
+    }
+
+    /// Adds members on a later timeline regardless of the keys, and all members if the keys are in
+    /// doubt.
+    private Collection<Peer> withRivals(Collection<Peer> listed, Set<MemberName> rivals) {
+        boolean doubted = keysAreInDoubt();
+        return Candidates.allKnownPeers(d, d.storedView()).values().stream()
+                .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
+                .toList();
+    }
+
+    /// Records the members that are not compared.
+    private void notCompared(Collection<Peer> peers) {
+        Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
+        for (MemberName name : view.members().keySet()) {
+            if (!compared.contains(name) && !name.equals(d.me())) {
+                String why =
+                        Candidates.allKnownPeers(d, view).containsKey(name)
+                                ? " is not a candidate: it is not a synchronous standby, or it is the leader that stepped down"
+                                : " cannot be queried: it has not published an API address";
+                d.because(name + why);
+            }
+        }
+    }
+
+    /// Whether the peer reports a position that is final for a different lease.
+    private boolean positionMayGrow(Peer peer) {
+        return d.answerOf(peer.name()) instanceof Answered a
+                && a.inRecovery()
+                && a.leaseGeneration() != null
+                && !a.leaseGeneration().equals(d.memory.election.generation());
+    }
+
+    private Decision acquire() {
+        if (!d.notYet(Rule.WIN_RACE)) {
+            return d.holdFor(VERY_SOON, Rule.LOST_RACE);
+        }
+        ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
+        Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
+        if (lease instanceof Decision.Coordinate) {
+            LeaseState.trust(d);
+        }
+        return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
+    }
+
+    private Decision notBest(String reason) {
+        return d.holdFor(SOON, Rule.NOT_THE_HEALTHIEST, reason);
+    }
+}
