@@ -167,8 +167,7 @@ class RaftFaultsTest {
             delete(group.settings(2));
             group.start(2);
             assertThat(keys(group.store(2))).containsExactly("a");
-            RaftGroup.await(
-                    "it votes again", () -> !new DataFolderProbe(group.settings(2)).isJoining());
+            RaftGroup.await("it votes again", group.node(2)::votes);
             group.stop(group.leader());
             write(group.store(group.leader()), "b");
         }
@@ -180,7 +179,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             write(group.store(0), "b", "the last entry");
             // A write is acknowledged by a majority, which need not include this member.
-            Path segment = firstSegment(group.settings(2));
+            Path segment = group.firstSegment(2);
             Eventually.await(
                     "it has both entries",
                     () ->
@@ -190,7 +189,7 @@ class RaftFaultsTest {
             for (int i = 0; i < 3; i++) {
                 group.stop(i);
             }
-            damageLog(group.settings(2));
+            damageLog(group.firstSegment(2));
             group.start(0);
             group.start(2);
             Path aside = folder(group.settings(2)).resolve("damaged");
@@ -199,8 +198,7 @@ class RaftFaultsTest {
             group.start(1);
             assertThat(keys(group.store(2))).containsExactly("a", "b");
             RaftGroup.await("it gives its log up", () -> Files.exists(aside.resolve("log")));
-            RaftGroup.await(
-                    "it votes again", () -> !new DataFolderProbe(group.settings(2)).isJoining());
+            RaftGroup.await("it votes again", group.node(2)::votes);
             group.stop(group.leader());
             write(group.store(group.leader()), "c");
         }
@@ -212,7 +210,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             write(group.store(0), "b");
             group.stop(0);
-            damageLog(group.settings(0));
+            damageLog(group.firstSegment(0));
             assertThatThrownBy(() -> group.start(0))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("damaged")
@@ -220,13 +218,8 @@ class RaftFaultsTest {
         }
     }
 
-    private static Path firstSegment(RaftSettings settings) {
-        return folder(settings).resolve("log").resolve("00000000000000000001.log");
-    }
-
     /// Changes a byte of the first entry, which others follow.
-    private static void damageLog(RaftSettings settings) throws IOException {
-        Path segment = firstSegment(settings);
+    private static void damageLog(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);
         bytes[40] ^= 1;
         Files.write(segment, bytes);
@@ -248,9 +241,7 @@ class RaftFaultsTest {
             assertThat(group.store(1).range(in(6))).isInstanceOf(Range.Unknown.class);
             group.start(0);
             assertThat(keys(group.store(1))).containsExactly("a", "warm");
-            RaftGroup.await(
-                    "member 2 has caught up",
-                    () -> !new DataFolderProbe(group.settings(2)).isJoining());
+            RaftGroup.await("member 2 has caught up", group.node(2)::votes);
         }
     }
 
@@ -264,7 +255,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             group.start(3);
             assertThat(keys(group.store(3))).containsExactly("a");
-            RaftGroup.await("it votes", () -> !new DataFolderProbe(group.settings(3)).isJoining());
+            RaftGroup.await("it votes", group.node(3)::votes);
             group.stop(0);
             write(group.store(3), "b");
             group.stop(1);
@@ -362,12 +353,6 @@ class RaftFaultsTest {
                 .filter(name -> !name.startsWith("ForkJoinPool"))
                 .map(name -> name.replaceAll("[0-9]+$", ""))
                 .collect(Collectors.toSet());
-    }
-
-    private record DataFolderProbe(RaftSettings settings) {
-        boolean isJoining() {
-            return Files.exists(folder(settings).resolve("joining"));
-        }
     }
 
     private static Path folder(RaftSettings settings) {

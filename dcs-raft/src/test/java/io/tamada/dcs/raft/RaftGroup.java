@@ -217,6 +217,12 @@ final class RaftGroup implements AutoCloseable {
         return Deadline.after(TIME, Duration.ofSeconds(seconds));
     }
 
+    /// Returns the first file of a member's log.
+    Path firstSegment(int member) {
+        String directory = "raft-127.0.0.1_" + address(member).port();
+        return folder.resolve(directory).resolve("log").resolve("00000000000000000001.log");
+    }
+
     @Override
     public void close() {
         running.values().parallelStream().forEach(each -> each.store().close());

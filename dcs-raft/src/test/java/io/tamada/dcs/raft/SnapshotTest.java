@@ -35,7 +35,7 @@ class SnapshotTest {
             int away = (group.leader() + 1) % 3;
             group.stop(away);
             writeMany(group.store(group.leader()));
-            Path first = firstSegmentOf(base, group, group.leader());
+            Path first = group.firstSegment(group.leader());
             Eventually.await("the log is cut", () -> Files.notExists(first));
             Eventually.await("little is left", () -> bytes(base) < 12L << 20);
             group.start(away);
@@ -71,12 +71,6 @@ class SnapshotTest {
                 each.get();
             }
         }
-    }
-
-    private static Path firstSegmentOf(Path base, RaftGroup group, int member) {
-        return base.resolve("raft-127.0.0.1_" + group.address(member).port())
-                .resolve("log")
-                .resolve("00000000000000000001.log");
     }
 
     private static long bytes(Path base) throws IOException {
