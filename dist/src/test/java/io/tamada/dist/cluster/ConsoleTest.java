@@ -186,7 +186,30 @@ class ConsoleTest {
         browser.type(ESCAPE);
     }
 
-    /// Neither the survivors' pages nor the lost host's own page stay green, until it is removed.
+    @Test
+    void aMissingMemberCanBeRemovedAndReturn() throws IOException {
+        Member leader = cluster.awaitPrimary();
+        awaitSummary("good", "3 of 3 members healthy");
+        ProcessHandle agent = leader.agent().orElseThrow();
+        Freezer.freeze(agent);
+        try {
+            awaitSummary("warn", "2 of 3 members healthy");
+            Eventually.await(
+                    "the lost member is shown",
+                    PATIENCE,
+                    () -> text(".member.missing").contains(leader.name()));
+            press("Remove " + leader.name());
+            confirm("Remove");
+            signIn(Account.OPERATOR.password());
+            awaitMessage(leader.name() + " was removed");
+            awaitSummary("good", "2 of 2 members healthy");
+        } finally {
+            Freezer.thaw(agent);
+        }
+        awaitSummary("good", "3 of 3 members healthy");
+    }
+
+    /// Neither the survivors' pages nor the lost host's own page stay green.
     @Test
     void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
         Member leader = cluster.awaitPrimary();
@@ -203,11 +226,7 @@ class ConsoleTest {
             awaitSummary("warn", "2 of 3 members healthy");
             assertThat(text("#notices"))
                     .contains(leader.name() + ": is missing", "warning · start it");
-            press("Remove " + leader.name());
-            confirm("Remove");
-            signIn(Account.OPERATOR.password());
-            awaitMessage(leader.name() + " was removed");
-            awaitSummary("good", "2 of 2 members healthy");
+
         } finally {
             Freezer.thaw(agent);
         }
