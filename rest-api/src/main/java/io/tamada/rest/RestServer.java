@@ -103,8 +103,8 @@ public final class RestServer implements AutoCloseable {
     }
 
     /// Applies new settings and reloads the certificates from disk. The listener is replaced only
-    /// if the address, port, backlog or TLS settings changed. Requests in progress then get up to a
-    /// second to finish, so do not call this method from a request handler.
+    /// if the address, port, backlog or TLS settings changed. Requests in progress then end as in
+    /// [#close], so do not call this method from a request handler.
     ///
     /// @throws IOException as for [#start]; the previous settings remain in use
     public synchronized void reload(RestSettings next) throws IOException {
@@ -191,7 +191,8 @@ public final class RestServer implements AutoCloseable {
         return Request.isProbe(request.method()) ? response.withoutBody() : response;
     }
 
-    /// Stops listening. Requests in progress get up to a second to finish.
+    /// Stops listening. Requests in progress get a second to finish. They are then interrupted, and
+    /// get three more seconds to respond.
     @Override
     public synchronized void close() {
         transport.close();
