@@ -86,13 +86,12 @@ public final class Candidates {
 
     /// Checks this member's lag and history, which need no response from a peer.
     static @Nullable String unfit(
-            DecisionContext d, ClusterView view, LocalPostgres.Standby local, boolean checkLag) {
+            DecisionContext d, ClusterView view, LocalPostgres.Standby local) {
         Lineage lineage = d.seen.data().lineage();
         Lsn mine = local.position();
         Timeline on = local.timeline();
         var me = new Answered(true, mine, on, d.tags(), false, null, false, lineage, Set.of());
-        Objection found =
-                checkLag ? eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG)) : null;
+        Objection found = eligibility(d, view).first(d.me(), me, Set.of(Reason.LAG));
         if (found == null && !d.standbyCluster()) {
             String branch =
                     Problems.ofOtherBranch(d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());

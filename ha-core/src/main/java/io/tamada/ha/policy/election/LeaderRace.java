@@ -56,7 +56,7 @@ record LeaderRace(
         if (appointed && (lossAccepted || hasAll)) {
             // No comparison is needed, except in a switchover in quorum mode, where a single
             // voter may lack commits that others confirmed.
-            String unfit = lossAccepted ? null : Candidates.unfit(d, view, standby, true);
+            String unfit = lossAccepted ? null : Candidates.unfit(d, view, standby);
             return unfit == null ? acquire() : notBest(unfit);
         }
         Decision revoked = stopReceiver();
@@ -71,7 +71,7 @@ record LeaderRace(
         if (request != null && !appointed) {
             return requested(request.target());
         }
-        String unfit = Candidates.unfit(d, view, standby, true);
+        String unfit = Candidates.unfit(d, view, standby);
         return unfit != null
                 ? notBest(unfit)
                 : race(racePeers(), ElectionRules.formerLeader(d, view));
@@ -96,8 +96,7 @@ record LeaderRace(
             return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
         }
         ElectionState.positionIsFinal(d, generation);
-        // End the cycle here, so that the position is published as final before peers request
-        // it.
+        // End the cycle here, so that the position is published as final before peers request it.
         return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
     }
 
@@ -124,7 +123,7 @@ record LeaderRace(
         if (waiting != null) {
             return waiting;
         }
-        String unfit = Candidates.unfit(d, view, standby, true);
+        String unfit = Candidates.unfit(d, view, standby);
         if (unfit != null) {
             return notBest(unfit);
         }
@@ -191,8 +190,6 @@ record LeaderRace(
         };
     }
 
-    // ---- leader race
-
     private Collection<Peer> racePeers() {
         boolean sync = Candidates.syncActive(d, view);
         SyncState state = view.sync().value();
@@ -209,7 +206,7 @@ record LeaderRace(
         if (question != null) {
             return question;
         }
-        if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(p -> positionMayGrow(p))) {
+        if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(this::positionMayGrow)) {
             return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
         }
         notCompared(peers);
