@@ -522,7 +522,8 @@ class RecoveryRulesTest {
                 .leader(null)
                 .standbyDown()
                 .turn()
-                .begins(Rule.START_STANDBY, new StartStandby(REMOTE, false, START));
+                .begins(Rule.START_STANDBY, new StartStandby(REMOTE, false, START))
+                .because("upstream: the remote source");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.tamada.ha.policy.leader.StalledPromotion;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SuccessionRules;
 import io.tamada.ha.policy.standby.FollowerRules;
+import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -187,8 +188,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         // If the data could not be compared, start without an upstream and compare it when it runs.
         Upstream wanted = d.upstream(view, leader);
         Upstream upstream = FollowerRules.isUncompared(d, wanted) ? Upstream.none() : wanted;
-        Object name = upstream instanceof Upstream.Member member ? member.name() : "none";
-        return d.startStandby(Rule.START_STANDBY, upstream, false, name);
+        return d.startStandby(Rule.START_STANDBY, upstream, false, Upstreams.name(upstream));
     }
 
     /// Compares and rewinds data that may have diverged before a server starts on it. After a start
