@@ -31,6 +31,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,11 @@ final class PortMutants {
 
     /// A time source whose monotonic clock jumps with the wall clock.
     private record WallTime(TimeSource time) implements TimeSource {
+        @Override
+        public boolean tryLock(Lock lock, Duration atMost) throws InterruptedException {
+            return time.tryLock(lock, atMost);
+        }
+
         @Override
         public long nanos() {
             Instant wall = time.wall();

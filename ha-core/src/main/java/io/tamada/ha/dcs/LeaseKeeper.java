@@ -3,7 +3,6 @@ package io.tamada.ha.dcs;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,7 @@ public final class LeaseKeeper {
 
     /// Tries to acquire the leader key.
     public LeaseResult acquire(LeaseRequest request, Deadline by) throws InterruptedException {
-        if (!calls.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!time.tryLock(calls, by.remaining())) {
             return new LeaseResult.Unknown("a lease renewal is still in progress");
         }
         try {
@@ -155,8 +154,7 @@ public final class LeaseKeeper {
         if (lease == null) {
             return new WriteResult.Refused("no lease is held");
         }
-        long half = by.remaining().toNanos() / 2;
-        boolean answered = calls.tryLock(half, TimeUnit.NANOSECONDS);
+        boolean answered = time.tryLock(calls, by.remaining().dividedBy(2));
         try {
             return store.releaseLeader(lease.grant(), by);
         } finally {

@@ -1,6 +1,9 @@
 package io.tamada.ha.time;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 /// The engine's two clocks, monotonic and wall-clock time. They are never mixed.
 public interface TimeSource {
@@ -14,4 +17,11 @@ public interface TimeSource {
     /// Returns the wall-clock time, for schedules and display. It may jump in either direction, so
     /// it is never used for a lease or a timeout.
     Instant wall();
+
+    /// Acquires a lock within this time, as measured by the monotonic clock.
+    ///
+    /// @return false on timeout
+    default boolean tryLock(Lock lock, Duration atMost) throws InterruptedException {
+        return lock.tryLock(atMost.toNanos(), TimeUnit.NANOSECONDS);
+    }
 }

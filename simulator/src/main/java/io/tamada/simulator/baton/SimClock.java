@@ -1,12 +1,16 @@
 package io.tamada.simulator.baton;
 
 import io.tamada.ha.time.TimeSource;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.locks.Lock;
 
 /// A simulated host's clocks. The monotonic clock runs at its own rate; the wall clock can jump.
 public final class SimClock implements TimeSource {
 
     private static final Instant EPOCH = Instant.parse("2030-01-01T00:00:00Z");
+
+    private static final long LOCK_POLL_NANOS = 1_000_000;
 
     private final BatonScheduler scheduler;
     private double rate = 1;
@@ -48,5 +52,19 @@ public final class SimClock implements TimeSource {
     @Override
     public Instant wall() {
         return EPOCH.plusNanos(scheduler.nowNanos() + wallOffsetNanos);
+    }
+
+    /// Polls in virtual time. A timed wait of the JDK would end by the real clock, on another
+    /// thread.
+    @Override
+    public boolean tryLock(Lock lock, Duration atMost) throws InterruptedException {
+        long until = nanos() + atMost.toNanos();
+        while (!lock.tryLock()) {
+            if (nanos() - until >= 0) {
+                return false;
+            }
+            Reply.pause(scheduler, LOCK_POLL_NANOS);
+        }
+        return true;
     }
 }
