@@ -164,7 +164,7 @@ class RaftFaultsTest {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "a");
             group.stop(2);
-            delete(group.settings(2));
+            delete(group.directory(2));
             group.start(2);
             assertThat(keys(group.store(2))).containsExactly("a");
             RaftGroup.await("it votes again", group.node(2)::votes);
@@ -192,7 +192,7 @@ class RaftFaultsTest {
             damageLog(group.firstSegment(2));
             group.start(0);
             group.start(2);
-            Path aside = folder(group.settings(2)).resolve("damaged");
+            Path aside = group.directory(2).resolve("damaged");
             assertThat(group.store(2).range(in(2))).isInstanceOf(Range.Unknown.class);
             assertThat(aside).doesNotExist();
             group.start(1);
@@ -234,7 +234,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             group.stop(2);
             group.stop(0);
-            delete(group.settings(2));
+            delete(group.directory(2));
             // Member 1 has a log without "a", member 2 has forgotten that it acknowledged "a".
             group.start(1);
             group.start(2);
@@ -274,7 +274,7 @@ class RaftFaultsTest {
             RaftSettings settings = group.settings(2);
             RaftDirectory.open(settings.dataDir(), group.address(2)).close();
             Path nowhere = folder().resolve("missing").resolve("file");
-            Files.createSymbolicLink(folder(settings).resolve("joining"), nowhere);
+            Files.createSymbolicLink(group.directory(2).resolve("joining"), nowhere);
             CountDownLatch broken = new CountDownLatch(1);
             Network network = new Network(GroupSecret.of(settings.password()), null);
             try (RaftNode _ = RaftNode.open(settings, network, RaftGroup.TIME, broken::countDown)) {
@@ -355,13 +355,8 @@ class RaftFaultsTest {
                 .collect(Collectors.toSet());
     }
 
-    private static Path folder(RaftSettings settings) {
-        return settings.dataDir()
-                .resolve("raft-127.0.0.1_" + Objects.requireNonNull(settings.self()).port());
-    }
-
-    private static void delete(RaftSettings settings) throws IOException {
-        try (Stream<Path> files = Files.walk(folder(settings))) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

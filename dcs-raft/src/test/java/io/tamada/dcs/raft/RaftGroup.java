@@ -217,10 +217,14 @@ final class RaftGroup implements AutoCloseable {
         return Deadline.after(TIME, Duration.ofSeconds(seconds));
     }
 
+    /// Returns the directory of a member's files.
+    Path directory(int member) {
+        return folder.resolve("raft-127.0.0.1_" + address(member).port());
+    }
+
     /// Returns the first file of a member's log.
     Path firstSegment(int member) {
-        String directory = "raft-127.0.0.1_" + address(member).port();
-        return folder.resolve(directory).resolve("log").resolve("00000000000000000001.log");
+        return directory(member).resolve("log").resolve("00000000000000000001.log");
     }
 
     @Override
