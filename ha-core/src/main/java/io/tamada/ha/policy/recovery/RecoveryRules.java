@@ -215,7 +215,15 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return false;
         }
         boolean unclean =
-                control.state().wasPrimary() && control.state() != ControlData.State.SHUT_DOWN;
+                switch (control.state()) {
+                    case IN_PRODUCTION, SHUTTING_DOWN, IN_CRASH_RECOVERY -> true;
+                    case STARTING_UP,
+                            SHUT_DOWN,
+                            SHUT_DOWN_IN_RECOVERY,
+                            IN_ARCHIVE_RECOVERY,
+                            UNKNOWN ->
+                            false;
+                };
         boolean useful = view.isLeaderless() || (d.seen.me().useRewind() && control.rewindable());
         return unclean && useful && !stopped.standbySignal();
     }

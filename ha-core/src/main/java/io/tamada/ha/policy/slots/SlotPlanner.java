@@ -112,7 +112,11 @@ public record SlotPlanner(DecisionContext d, ClusterView view) {
         for (var entry : d.seen.settings().permanentSlots().entrySet()) {
             String name = entry.getKey();
             SlotDefinition slot = entry.getValue();
-            boolean logical = slot instanceof SlotDefinition.Logical;
+            boolean logical =
+                    switch (slot) {
+                        case SlotDefinition.Physical _ -> false;
+                        case SlotDefinition.Logical _ -> true;
+                    };
             boolean fits = slot.clusterType() == null || slot.clusterType().equals(kind);
             boolean possible = (version >= 110_000 || leads) && !(logical && physicalOnly);
             if (!fits || !possible || name.equals(own)) {
