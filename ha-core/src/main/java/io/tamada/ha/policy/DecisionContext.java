@@ -95,6 +95,11 @@ public final class DecisionContext {
         return seen.settings().timings().loopWait();
     }
 
+    /// Whether a scheduled action that is this late was missed.
+    public boolean isTooLate(Duration late) {
+        return late.compareTo(loopWait().multipliedBy(3).dividedBy(2)) > 0;
+    }
+
     /// Whether at least `ago` has elapsed since the given clock reading.
     public boolean hasElapsed(long sinceNanos, Duration ago) {
         return seen.now() - sinceNanos >= ago.toNanos();

@@ -169,7 +169,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         }
         // A restart that is waiting for removal from the synchronous standbys started on time.
         boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
-        if (!begun && isTooLate(d, late)) {
+        if (!begun && d.isTooLate(late)) {
             RequestState.schedule(d, null);
             return d.pass(
                     "discarded the scheduled restart: its time %s is too far in the past"
@@ -181,11 +181,6 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         }
         RequestState.schedule(d, null);
         return matches(server, planned.filter()) ? begin(planned.filter(), null) : null;
-    }
-
-    /// Whether a scheduled action was missed.
-    public static boolean isTooLate(DecisionContext d, Duration late) {
-        return late.compareTo(d.loopWait().multipliedBy(3).dividedBy(2)) > 0;
     }
 
     // ---- reinitialize

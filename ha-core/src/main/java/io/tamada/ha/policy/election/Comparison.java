@@ -177,9 +177,8 @@ final class Comparison {
                         .formatted(peer, a.position(), a.lineage().timeline());
         if (a.lineage().timeline() < lineage.timeline()) {
             // The election that began the local timeline found every commit acknowledged until
-            // then,
-            // and this peer has confirmed none since. A member outside `/sync` needs direct proof.
-
+            // then, and this peer has confirmed none since. A member outside `/sync` needs direct
+            // proof.
             boolean superseded = state.includes(d.me()) && Timelines.isAnnounced(view, timeline);
             return (superseded ? Standing.CONFIRMS : Standing.AHEAD)
                     .because(theirs + ", which is older");

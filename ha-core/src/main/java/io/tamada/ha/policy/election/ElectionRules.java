@@ -38,12 +38,12 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     public Decision decide() {
         ElectionState.racesSince(d, d.since(d.memory.election.sinceNanos(), true));
         return switch (d.seen.postgres()) {
-            case LocalPostgres.Primary _ -> primary(stored);
+            case LocalPostgres.Primary _ -> primary();
             case LocalPostgres.Unresponsive u
                     when u.wasPrimary()
                             && u.control() != null
                             && ConnectionRules.mayBeServing(d.seen) ->
-                    primary(stored);
+                    primary();
             case LocalPostgres.Standby standby -> standby(standby);
             case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
                     notReady();
@@ -61,16 +61,16 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     // ---- running primary
 
-    private Decision primary(ClusterView view) {
+    private Decision primary() {
         int timeline = Timelines.number(d.seen.postgres().timeline());
-        if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < view.timeline()) {
-            return d.fence(Rule.FENCE_OLD_TIMELINE, timeline, view.timeline());
+        if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < stored.timeline()) {
+            return d.fence(Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
         }
-        SystemId cluster = view.systemId();
+        SystemId cluster = stored.systemId();
         boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
         Decision lease =
                 d.notYet(Rule.RETAKE_LEASE) && !foreign
-                        ? Votes.forLease(d, view, Rule.RETAKE_LEASE)
+                        ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
                         : null;
         if (lease != null) {
             LeaseState.takes(d);

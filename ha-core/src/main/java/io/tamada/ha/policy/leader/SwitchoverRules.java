@@ -13,7 +13,6 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.agent.RequestRules;
 import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -46,7 +45,7 @@ public final class SwitchoverRules {
             if (d.paused() || (late != null && late.isNegative())) {
                 return null;
             }
-            if (late == null || RequestRules.isTooLate(d, late)) {
+            if (late == null || d.isTooLate(late)) {
                 return clear(
                         d, key, "its scheduled time " + at.text() + " has passed or is invalid");
             }
