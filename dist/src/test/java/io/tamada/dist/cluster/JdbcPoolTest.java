@@ -81,7 +81,7 @@ class JdbcPoolTest {
                 case "switchover" -> cluster.switchOver(old, successor);
                 case "killed host" -> old.killHost();
                 default -> {
-                    old.processes().forEach(Freezer::freeze);
+                    Freezer.freezeAll(old::processes);
                     clusters.closing(old::killHost);
                 }
             }

@@ -149,8 +149,7 @@ class JdbcTest {
                 inTransaction(source).prepareStatement("INSERT INTO orders VALUES (?)");
         large.setString(1, "x".repeat(32 << 20));
 
-        List<ProcessHandle> host = old.processes();
-        host.forEach(Freezer::freeze);
+        Freezer.freezeAll(old::processes);
         clusters.closing(old::killHost);
         Map<String, Future<SQLException>> unknown = new HashMap<>();
         unknown.put("auto-commit", failure(() -> Sql.query(single, INSERT)));

@@ -405,7 +405,7 @@ class PoolerTest {
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
         try (Connection hanging = longTransaction(beside(next))) {
-            old.processes().forEach(Freezer::freeze);
+            Freezer.freezeAll(old::processes);
 
             awaitPointsAt(beside(next), next);
 
