@@ -363,10 +363,13 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     @Override
     public void broken(String problem) {
-        LOG.log(System.Logger.Level.ERROR, "raft: node failed: " + problem);
-        // Both the library and the join thread can report a failure, even after the node was
-        // closed.
-        if (!closed && !broken.getAndSet(true)) {
+        // Closing interrupts the join thread, which closes any file that it is using.
+        boolean expected = closed;
+        LOG.log(
+                expected ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
+                "raft: node failed: " + problem);
+        // Both the library and the join thread can report a failure.
+        if (!expected && !broken.getAndSet(true)) {
             whenBroken.run();
         }
     }

@@ -26,8 +26,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -281,6 +284,33 @@ class RaftFaultsTest {
                 assertThat(broken.await(60, TimeUnit.SECONDS)).isTrue();
             }
         }
+    }
+
+    @Test
+    void aFailureThatFollowsTheCloseIsNoError() throws Exception {
+        List<String> errors = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(RaftNode.class.getName());
+        log.setFilter(record -> {
+            if (record.getLevel().equals(Level.SEVERE)) {
+                errors.add(record.getMessage());
+            }
+            return true;
+        });
+        try (RaftGroup group = new RaftGroup(3, folder())) {
+            RaftSettings settings = group.settings(0);
+            Network network = new Network(GroupSecret.of(settings.password()), null);
+            RaftNode node = RaftNode.open(settings, network, RaftGroup.TIME, () -> {});
+            try (node) {
+                node.broken("before the close");
+            }
+            node.broken("after the close");
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(errors)
+                .contains("raft: node failed: before the close")
+                .noneMatch(error -> error.endsWith("after the close"));
     }
 
     @Test
