@@ -3,6 +3,7 @@ package io.tamada.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.HaAgent;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
@@ -56,6 +57,11 @@ class AlarmTest {
                 .build();
     }
 
+    /// A server is a standby before its start task ends. Until then, requests are refused as busy.
+    private static boolean isIdleStandby(HaStatus status) {
+        return status.postgres() instanceof LocalPostgres.Standby && status.task() == null;
+    }
+
     @Test
     void an_operator_wants_a_new_copy_and_the_source_refuses() {
         try (HaAgent leader = agent("a", PostgresTask.Reinitialize.class);
@@ -63,11 +69,11 @@ class AlarmTest {
             leader.start();
             Eventually.await("a leader", () -> leader.status().leaseEdgeNanos() != null);
             standby.start();
-            Eventually.await(
-                    "a standby",
-                    () -> standby.status().postgres() instanceof LocalPostgres.Standby);
+            Eventually.await("a standby without a task", () -> isIdleStandby(standby.status()));
 
-            var _ = standby.request(new OperatorRequest.Reinitialize(false, false));
+            assertThat(standby.request(new OperatorRequest.Reinitialize(false, false)))
+                    .succeedsWithin(Eventually.LIMIT)
+                    .isEqualTo(new OperatorRequest.Outcome.Done());
 
             Eventually.await("an alarm", () -> standby.status().alarm() != null);
             assertThat(standby.status().alarm())
