@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -20,14 +21,16 @@ import org.w3c.dom.NodeList;
 /// Summarizes the Surefire reports of all modules: the totals, and the name and reason of every
 /// failed or skipped test.
 ///
-/// Run it as a source file: `java dev/TestReport.java DIRECTORY [--all] [--full]`. Exits with 1 if
-/// a test failed, no test ran, or a test class has no report because its JVM exited early. `--all`
-/// also expects reports from modules that have none, and `--full` from classes tagged `full`.
+/// Run it as a source file: `java dev/TestReport.java DIRECTORY [--all] [--full] [MAVEN OPTION...]`.
+/// Exits with 1 if a test failed, no test ran, or a test class has no report because its JVM exited
+/// early. `--all` also expects reports from modules that have none, and `--full` from classes tagged
+/// `full`. After `-Dtest=`, only the classes that it names without wildcards must have a report.
 ///
 /// Writes the failures to `target/failed.txt` and the skip reasons to `target/skipped.txt` in the
 /// directory. The files are empty if there are none.
 class TestReport {
     private static final int REASON_MAX = 400;
+    private static final String SELECTION = "-Dtest=";
 
     private int run;
     private final List<String> failed = new ArrayList<>();
@@ -42,7 +45,7 @@ class TestReport {
         for (Path file : reports(top)) {
             report.read(file);
         }
-        report.findUnreported(top, List.of(arguments).contains("--all"), List.of(arguments).contains("--full"));
+        report.findUnreported(top, List.of(arguments));
         report.print();
         Path target = Files.createDirectories(top.resolve("target"));
         Files.write(target.resolve("failed.txt"), report.failed.stream().map(test -> "  " + test).toList());
@@ -70,18 +73,31 @@ class TestReport {
     }
 
     /// Counts each test class without a report as failed.
-    private void findUnreported(Path top, boolean all, boolean full) throws IOException {
+    private void findUnreported(Path top, List<String> options) throws IOException {
+        boolean all = options.contains("--all");
+        boolean full = options.contains("--full");
         try (var modules = Files.newDirectoryStream(top, module -> Files.isDirectory(module.resolve("target/test-classes")))) {
             for (Path module : modules) {
                 Path reports = module.resolve("target/surefire-reports");
                 if (all || Files.isDirectory(reports)) {
                     testClasses(module.resolve("target/test-classes")).stream()
+                            .filter(name -> isSelected(name, options))
                             .filter(name -> full || !isTaggedFull(module, name))
                             .filter(name -> !Files.exists(reports.resolve("TEST-" + name + ".xml")))
                             .forEach(name -> failed.add(name + ": did not finish (no Surefire report)"));
                 }
             }
         }
+    }
+
+    private static boolean isSelected(String className, List<String> options) {
+        List<String> named =
+                options.stream()
+                        .filter(option -> option.startsWith(SELECTION))
+                        .flatMap(option -> Stream.of(option.substring(SELECTION.length()).split(",")))
+                        .map(test -> test.strip().replaceFirst("#.*", ""))
+                        .toList();
+        return named.isEmpty() || named.contains(className) || named.contains(simple(className));
     }
 
     private static boolean isTaggedFull(Path module, String className) {
