@@ -7,15 +7,11 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
-import io.tamada.testkit.KubernetesServer;
-import io.tamada.testkit.server.ConsulServer;
-import io.tamada.testkit.server.ZooKeeperServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,48 +156,6 @@ class EmbeddedTest {
     }
 
     private ClusterBuilder on(String backend) throws Exception {
-        ClusterBuilder builder = clusters.in(folder);
-        Path own = Files.createDirectory(folder.resolve("dcs"));
-        return switch (backend) {
-            case "etcd" -> builder.dcs(Dcs.etcd(clusters.etcd(own).port()));
-            case "consul" ->
-                    builder.dcs(
-                            Dcs.external(
-                                    "consul: {host: '127.0.0.1:%d'}"
-                                            .formatted(
-                                                    clusters.closing(
-                                                                    ConsulServer.single(
-                                                                            own, "", false))
-                                                            .start()
-                                                            .serving()
-                                                            .port())));
-            case "zookeeper" ->
-                    builder.dcs(
-                            Dcs.external(
-                                    "zookeeper: {hosts: ['127.0.0.1:%d']}"
-                                            .formatted(
-                                                    clusters.closing(ZooKeeperServer.single(own))
-                                                            .start()
-                                                            .serving()
-                                                            .port())));
-            case "kubernetes" -> {
-                KubernetesServer server = clusters.closing(KubernetesServer.in(own)).start();
-                server.namespace(
-                        "prod",
-                        KubernetesServer.role(
-                                Files.readString(
-                                        Path.of("src/main/dist/kubernetes/base/tamada.yaml"))));
-                server.pod(
-                        "prod",
-                        "pg1",
-                        "{application: tamada, cluster-name: %s}".formatted(Cluster.SCOPE),
-                        "10.1.0.1");
-                yield builder.dcs(
-                                Dcs.external(
-                                        "kubernetes: {namespace: prod, labels: {application: tamada}, context: test, use_endpoints: true}"))
-                        .environment("KUBECONFIG", server.kubeconfig("prod").toString());
-            }
-            default -> builder;
-        };
+        return Backends.on(backend, clusters, folder);
     }
 }

@@ -5,17 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
-import io.tamada.testkit.server.EtcdServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// A cluster with the kinds of data that an upgrade can get wrong, and the assertions about it.
@@ -35,7 +32,6 @@ final class UpgradeFixture {
             "SELECT md5(string_agg(k::text, '' ORDER BY id)) || md5(lo_get(4242)) FROM kept k";
 
     final Cluster cluster;
-    final EtcdServer etcd;
     final Member leader;
 
     /// The standby that the plan holds unless told otherwise.
@@ -46,11 +42,8 @@ final class UpgradeFixture {
     /// Starts three members. Each has its tablespace in its own directory.
     ///
     /// @param layout changes a member's configuration before its first start
-    UpgradeFixture(
-            Clusters clusters, Path folder, UnaryOperator<ClusterBuilder> settings, Layout layout)
-            throws Exception {
-        etcd = clusters.etcd(folder);
-        cluster = settings.apply(clusters.in(folder).dcs(Dcs.etcd(etcd.port()))).build();
+    UpgradeFixture(ClusterBuilder builder, Layout layout) throws Exception {
+        cluster = builder.build();
         leader = cluster.member("pg1");
         linked = cluster.member("pg2");
         held = cluster.member("pg3");
@@ -97,6 +90,11 @@ final class UpgradeFixture {
     }
 
     String command(String... options) throws IOException, InterruptedException {
+        return command(cluster, options);
+    }
+
+    static String command(Cluster cluster, String... options)
+            throws IOException, InterruptedException {
         return cluster.ctl(
                 Stream.concat(Stream.of("upgrade", "demo", "--force"), Stream.of(options))
                         .toArray(String[]::new));

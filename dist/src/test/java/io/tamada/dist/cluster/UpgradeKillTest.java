@@ -75,11 +75,9 @@ class UpgradeKillTest {
     void start() throws Exception {
         fixture =
                 new UpgradeFixture(
-                        clusters,
-                        folder,
-                        builder ->
-                                builder.timings(new Timings(10, 1, 4))
-                                        .dynamic("synchronous_mode: true"),
+                        Backends.on("etcd", clusters, folder)
+                                .timings(new Timings(10, 1, 4))
+                                .dynamic("synchronous_mode: true"),
                         UpgradeFixture.Layout.PLAIN);
         cluster = fixture.cluster;
         client = clusters.closing(ClusterClient.fromConfig(fixture.leader.configuration()).open());

@@ -44,12 +44,10 @@ class UpgradeTest {
             throws Exception {
         Path old = version == 15 ? Programs.postgres() : programs(version);
         return new UpgradeFixture(
-                clusters,
-                folder,
-                builder ->
-                        builder.postgres(old)
-                                .parameters("password_encryption: scram-sha-256")
-                                .dynamic(dynamic),
+                Backends.on("etcd", clusters, folder)
+                        .postgres(old)
+                        .parameters("password_encryption: scram-sha-256")
+                        .dynamic(dynamic),
                 layout);
     }
 
