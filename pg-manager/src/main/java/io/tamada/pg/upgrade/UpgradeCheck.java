@@ -417,7 +417,7 @@ final class UpgradeCheck {
         errors.forEach(error ->
                 warning(
                         "the schema did not load into version " + to + ": " + error,
-                        "change or drop that object; otherwise the upgrade probably fails and is rolled back"));
+                        "install the current minor release of the new version, or change or drop that object; otherwise the upgrade probably fails and is rolled back"));
     }
 
     private void checkExtensions(Path sockets, String user) throws SQLException {
