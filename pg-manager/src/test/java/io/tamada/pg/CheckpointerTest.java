@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,8 +94,11 @@ class CheckpointerTest {
         Files.writeString(folder.resolve("enough"), "");
         TestServer.awaitTrue("names in force", () -> two.apply(order).equals(OrderResult.DONE));
         assertThat(two.primary().synchronousStandbyNames()).isEqualTo("one");
-        Thread _ = Thread.ofVirtual().start(() -> two.sql("CREATE TABLE public.t (x int)"));
+        CompletableFuture<String> commit =
+                CompletableFuture.supplyAsync(
+                        () -> two.sql("CREATE TABLE public.t (x int)"), Thread::startVirtualThread);
         String waits = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
         TestServer.awaitTrue("a commit that waits", () -> two.sql(waits).equals("1"));
+        assertThat(commit).isNotDone();
     }
 }

@@ -471,7 +471,7 @@ class PoolerTest {
         Member next = cluster.standbys().getFirst();
         ProcessHandle postmaster = old.postmaster().orElseThrow();
         try (Connection slow = longTransaction(beside(old))) {
-            Thread.ofVirtual().start(() -> requestSwitchover(cluster, old, next));
+            Thread.ofVirtual().start(() -> requestSwitchover(old, next));
             cluster.members()
                     .forEach(member ->
                             Eventually.await(
@@ -519,9 +519,9 @@ class PoolerTest {
         }
     }
 
-    private static void requestSwitchover(Cluster cluster, Member from, Member to) {
+    private static void requestSwitchover(Member from, Member to) {
         try {
-            cluster.switchOver(from, to);
+            from.rest().post("/switchover", Map.of("leader", from.name(), "candidate", to.name()));
         } catch (IOException e) {
             // The agent is killed before it responds.
         }
