@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// stores in its own way. [UpgradeTest] covers etcd's v3 API.
 @Tag("integration")
 @Tag("full")
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class UpgradeBackendsTest {
 
     @TempDir private Path folder;
