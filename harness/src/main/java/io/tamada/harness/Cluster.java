@@ -2,6 +2,7 @@ package io.tamada.harness;
 
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -171,12 +172,28 @@ public final class Cluster implements AutoCloseable {
 
     /// Returns when the candidate is the primary.
     public void switchOver(Member leader, Member candidate) throws IOException {
-        RestApi.successful(
-                leader.rest()
-                        .post(
-                                "/switchover",
-                                Map.of("leader", leader.name(), "candidate", candidate.name())));
+        RestApi.successful(postSwitchover(leader, candidate));
         awaitPrimaryAmong(List.of(candidate));
+    }
+
+    /// Requests a switchover in the background and ignores the response, which may never arrive.
+    public static void askForSwitchover(Member leader, Member candidate) {
+        Thread.ofVirtual()
+                .start(() -> {
+                    try {
+                        var _ = postSwitchover(leader, candidate);
+                    } catch (IOException e) {
+                        // The caller checks what becomes of the members.
+                    }
+                });
+    }
+
+    private static HttpResponse<String> postSwitchover(Member leader, Member candidate)
+            throws IOException {
+        return leader.rest()
+                .post(
+                        "/switchover",
+                        Map.of("leader", leader.name(), "candidate", candidate.name()));
     }
 
     /// Changes the dynamic configuration.

@@ -51,7 +51,7 @@ final class Backends {
         server.namespace("prod", KubernetesServer.role(Files.readString(MANIFESTS)));
         String labels = "{application: tamada, cluster-name: %s}".formatted(Cluster.SCOPE);
         for (int i = 1; i <= 3; i++) {
-            server.pod("prod", "pg" + i, labels, "10.1.0." + i);
+            server.pod("prod", Cluster.NAME_PREFIX + i, labels, "10.1.0." + i);
         }
         return builder.dcs(
                         Dcs.external(

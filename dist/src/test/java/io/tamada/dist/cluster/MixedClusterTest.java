@@ -6,16 +6,12 @@ import io.tamada.dist.Programs;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Dcs;
 import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
-import io.tamada.testkit.KubernetesServer;
-import io.tamada.testkit.server.ZooKeeperServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class MixedClusterTest {
 
-    private static final Path MANIFESTS = Path.of("src/main/dist/kubernetes/base/tamada.yaml");
-
     /// The default lease and DCS timeout, which a busy machine does not exhaust.
     private static final Timings TIMINGS = new Timings(30, 1, 10);
 
@@ -51,36 +45,19 @@ class MixedClusterTest {
 
     @Test
     void onEtcd() throws Exception {
-        play(clusters.in(folder).dcs(Dcs.etcd(clusters.etcd(folder).port())));
+        play(Backends.on("etcd", clusters, folder));
     }
 
     @Test
     @Tag("full")
     void onZooKeeper() throws Exception {
-        ZooKeeperServer server =
-                clusters.closing(ZooKeeperServer.single(folder.resolve("zookeeper")));
-        server.start().serving();
-        String section = "zookeeper: {hosts: ['127.0.0.1:%d']}".formatted(server.port());
-        play(clusters.in(folder).dcs(Dcs.external(section)));
+        play(Backends.on("zookeeper", clusters, folder));
     }
 
     @Test
     @Tag("full")
     void onKubernetes() throws Exception {
-        Path own = Files.createDirectory(folder.resolve("kubernetes"));
-        KubernetesServer server = clusters.closing(KubernetesServer.in(own)).start();
-        server.namespace("prod", KubernetesServer.role(Files.readString(MANIFESTS)));
-        for (int i = 1; i <= 3; i++) {
-            String labels = "{application: tamada, cluster-name: %s}".formatted(Cluster.SCOPE);
-            server.pod("prod", Cluster.NAME_PREFIX + i, labels, "10.1.0." + i);
-        }
-        String section =
-                "kubernetes: {namespace: prod, labels: {application: tamada}, context: test,"
-                        + " use_endpoints: true}";
-        play(
-                clusters.in(folder)
-                        .dcs(Dcs.external(section))
-                        .environment("KUBECONFIG", server.kubeconfig("prod").toString()));
+        play(Backends.on("kubernetes", clusters, folder));
     }
 
     /// The scenario, on the DCS of this builder.

@@ -15,7 +15,6 @@ import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import io.tamada.testkit.TcpProxy;
 import io.tamada.testkit.server.EtcdServer;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -83,20 +82,6 @@ class OutagesTest {
                                 .get("/metrics")
                                 .body()
                                 .matches("(?s).*\\ntamada_alarm\\{[^}]*} 0\\n.*"));
-    }
-
-    private static void askForSwitchover(Member from, Member to) {
-        Thread.ofVirtual()
-                .start(() -> {
-                    try {
-                        from.rest()
-                                .post(
-                                        "/switchover",
-                                        Map.of("leader", from.name(), "candidate", to.name()));
-                    } catch (IOException e) {
-                        // The test looks at what becomes of the members.
-                    }
-                });
     }
 
     @Test
@@ -281,7 +266,7 @@ class OutagesTest {
         primary.query("CREATE TABLE public.t AS SELECT 1 AS x");
         Member next = cluster.membersExcept(primary).getFirst();
 
-        askForSwitchover(primary, next);
+        Cluster.askForSwitchover(primary, next);
 
         cluster.awaitPrimaryAmong(List.of(next));
         assertThat(next.query("SELECT x FROM public.t")).isEqualTo("1");
@@ -295,7 +280,7 @@ class OutagesTest {
         Member next = cluster.membersExcept(primary).getFirst();
         Freezer.freeze(process(next, "checkpointer"));
 
-        askForSwitchover(primary, next);
+        Cluster.askForSwitchover(primary, next);
 
         awaitExplanation(
                 cluster,
@@ -315,7 +300,7 @@ class OutagesTest {
         primary.query("CREATE TABLE public.t AS SELECT 1 AS x");
         Freezer.freeze(process(next, "startup"));
 
-        askForSwitchover(primary, next);
+        Cluster.askForSwitchover(primary, next);
 
         awaitExplanation(cluster, "'promote' makes no progress", "check the logs");
         cluster.awaitPrimaryAmong(List.of(primary));

@@ -471,7 +471,7 @@ class PoolerTest {
         Member next = cluster.standbys().getFirst();
         ProcessHandle postmaster = old.postmaster().orElseThrow();
         try (Connection slow = longTransaction(beside(old))) {
-            Thread.ofVirtual().start(() -> requestSwitchover(old, next));
+            Cluster.askForSwitchover(old, next);
             cluster.members()
                     .forEach(member ->
                             Eventually.await(
@@ -516,14 +516,6 @@ class PoolerTest {
                             return port(connection) > 0;
                         }
                     });
-        }
-    }
-
-    private static void requestSwitchover(Member from, Member to) {
-        try {
-            from.rest().post("/switchover", Map.of("leader", from.name(), "candidate", to.name()));
-        } catch (IOException e) {
-            // The agent is killed before it responds.
         }
     }
 
