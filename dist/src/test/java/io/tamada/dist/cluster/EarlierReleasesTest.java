@@ -28,11 +28,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class EarlierReleasesTest {
 
+    private static final List<String> WITHOUT_MAJOR_UPGRADE = List.of("dacf4e4", "b232ac71");
+
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @ParameterizedTest
-    @CsvSource({"dacf4e4, raft", "b232ac71, raft", "dacf4e4, etcd", "b232ac71, etcd"})
+    @CsvSource({
+        "dacf4e4, raft",
+        "b232ac71, raft",
+        "3d4569e0, raft",
+        "dacf4e4, etcd",
+        "b232ac71, etcd",
+        "3d4569e0, etcd"
+    })
     void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
         Software old = Programs.release(commit);
         Software today = Programs.tamada();
@@ -50,16 +59,12 @@ class EarlierReleasesTest {
         try (writes) {
             writes.awaitMore(5);
             replace(cluster, upgraded, today);
-            assertThat(
-                            today.control(
-                                            upgraded,
-                                            "",
-                                            "upgrade",
-                                            "--bin-dir",
-                                            "/usr/bin",
-                                            "--check")
-                                    .out())
-                    .contains(first.name() + ": its agent does not support this command");
+            String plan =
+                    today.control(upgraded, "", "upgrade", "--bin-dir", "/usr/bin", "--check")
+                            .out();
+            assertThat(plan.contains(first.name() + ": its agent does not support this command"))
+                    .as("%s", plan)
+                    .isEqualTo(WITHOUT_MAJOR_UPGRADE.contains(commit));
 
             // Each release takes over from the other, on the other's command.
             switchOver(cluster, old, upgraded);
