@@ -3,17 +3,20 @@ package io.tamada.dist;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.attribute.PermittedSubclassesAttribute;
+import java.lang.classfile.attribute.RecordComponentInfo;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.constant.ClassDesc;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -29,16 +32,25 @@ final class PublicApi {
     /// Ends the line of a method that whoever implements the type has to have.
     static final String TO_IMPLEMENT = " to implement";
 
+    /// Ends the line of an enum or a sealed type that may gain cases.
+    static final String CAN_GROW = " can grow";
+
     /// May be looked at and may change: it follows what is learned about failover.
     private static final String NOT_PROMISED = "io.tamada.ha.policy";
 
     private final NavigableSet<String> lines = new TreeSet<>();
 
-    private PublicApi() {}
+    private final Set<String> growing;
+
+    private PublicApi(Set<String> growing) {
+        this.growing = growing;
+    }
 
     /// Of all modules that say what they export.
-    static NavigableSet<String> ofAllModules() {
-        PublicApi api = new PublicApi();
+    ///
+    /// @param growing the enums and sealed types that may gain cases
+    static NavigableSet<String> ofAllModules(Set<String> growing) {
+        PublicApi api = new PublicApi(growing);
         for (SourceTree.Module module : SourceTree.compiledModules()) {
             Path descriptor = module.classes().resolve("module-info.class");
             if (Files.exists(descriptor)) {
@@ -92,6 +104,7 @@ final class PublicApi {
         lines.add(name);
         type.superclass().ifPresent(parent -> lines.add(name + " is " + simple(parent)));
         type.interfaces().forEach(parent -> lines.add(name + " is " + simple(parent)));
+        addShape(name, type);
         boolean closed =
                 type.attributes().stream().anyMatch(PermittedSubclassesAttribute.class::isInstance);
         for (MethodModel method : type.methods()) {
@@ -111,6 +124,36 @@ final class PublicApi {
                 lines.add(name + "." + field.fieldName().stringValue() + " " + kind.displayName());
             }
         }
+    }
+
+    /// A record pattern names all components, and a `switch` without `default` all cases. Each list
+    /// is one line, so that an addition counts as a change.
+    private void addShape(String name, ClassModel type) {
+        type.findAttribute(Attributes.record())
+                .ifPresent(record ->
+                        lines.add(
+                                name
+                                        + " has components "
+                                        + record.components().stream()
+                                                .map(PublicApi::component)
+                                                .toList()));
+        Stream<String> constants =
+                type.fields().stream()
+                        .filter(field -> field.flags().has(AccessFlag.ENUM))
+                        .map(field -> field.fieldName().stringValue());
+        Stream<String> subtypes =
+                type.findAttribute(Attributes.permittedSubclasses()).stream()
+                        .flatMap(permitted -> permitted.permittedSubclasses().stream())
+                        .map(PublicApi::simple);
+        List<String> cases =
+                (type.flags().has(AccessFlag.ENUM) ? constants : subtypes).sorted().toList();
+        if (!cases.isEmpty()) {
+            lines.add(name + (growing.contains(name) ? CAN_GROW : " has cases " + cases));
+        }
+    }
+
+    private static String component(RecordComponentInfo component) {
+        return component.descriptorSymbol().displayName() + " " + component.name().stringValue();
     }
 
     private static boolean isVisible(Set<AccessFlag> flags) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// `public-api.txt` lists the whole public API, and everything that it lists still exists. Run with
@@ -18,7 +19,11 @@ class PublicApiTest {
 
     @Test
     void thePublicApiIsListedAndNothingIsRemoved() throws IOException {
-        NavigableSet<String> now = PublicApi.ofAllModules();
+        Set<String> growing = growingTypes();
+        NavigableSet<String> now = PublicApi.ofAllModules(growing);
+        assertThat(growing)
+                .as("types that can grow, by the manual")
+                .allMatch(type -> now.contains(type + PublicApi.CAN_GROW));
         NavigableSet<String> promised = new TreeSet<>(Files.readAllLines(PROMISED));
         assertThat(without(promised, now)).as("removed from the public API, or changed").isEmpty();
         NavigableSet<String> added = without(now, promised);
@@ -33,6 +38,15 @@ class PublicApiTest {
                     .as("public, but not in public-api.txt: hide it, or run with -Dapi.rewrite")
                     .isEmpty();
         }
+    }
+
+    /// The types in the manual's table "Types that can grow".
+    private static Set<String> growingTypes() throws IOException {
+        return Files.readAllLines(Page.FOLDER.resolve("embedding.md")).stream()
+                .dropWhile(line -> !line.equals("### Types that can grow"))
+                .filter(line -> line.startsWith("| `io.tamada."))
+                .map(line -> line.split("`", -1)[1])
+                .collect(Collectors.toSet());
     }
 
     private static NavigableSet<String> without(Set<String> all, Set<String> some) {
