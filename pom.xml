@@ -38,7 +38,7 @@
     <module>ha-core</module>
     <module>dcs-support</module>
     <module>configuration</module>
-    <module>testkit</module>
+    <module>testing/testkit</module>
     <module>pg-manager</module>
     <module>dcs-raft</module>
     <module>dcs-etcd</module>
@@ -50,12 +50,12 @@
     <module>node</module>
     <module>jdbc</module>
     <module>client</module>
-    <module>testkit-cluster</module>
+    <module>testing/testkit-cluster</module>
     <module>agent-cli</module>
     <module>ctl-cli</module>
-    <module>simulator</module>
-    <module>benchmarks</module>
-    <module>harness</module>
+    <module>testing/simulator</module>
+    <module>testing/benchmarks</module>
+    <module>testing/harness</module>
     <module>dev</module>
     <module>examples/backends</module>
     <module>examples/jdbc-pool</module>

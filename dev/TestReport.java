@@ -56,6 +56,7 @@ class TestReport {
     private static List<Path> reports(Path top) throws IOException {
         List<Path> found = new ArrayList<>();
         if (Files.isDirectory(top.resolve("examples"))) {
+            found.addAll(reports(top.resolve("testing")));
             found.addAll(reports(top.resolve("examples")));
         }
         try (var modules = Files.newDirectoryStream(top, Files::isDirectory)) {

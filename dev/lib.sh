@@ -62,7 +62,7 @@ sources() {
 # lib/.
 copy_tools() {
     mkdir -p "$1"
-    cp -r "$repository"/{harness,testkit}/target/classes/io "$repository"/dev/target/classes/demo "$1"
+    cp -r "$repository"/testing/{harness,testkit}/target/classes/io "$repository"/dev/target/classes/demo "$1"
 }
 
 # start_cache DIRECTORY: prints the path of the agent's class cache in that unpacked distribution.

@@ -118,7 +118,7 @@ class ArchitectureTest {
 
     @Test
     void everyModuleIsInTheTable() {
-        assertThat(SourceTree.modules().stream().map(SourceTree.Module::folder))
+        assertThat(SourceTree.modules().stream().map(SourceTree.Module::name))
                 .filteredOn(folder -> !WITHOUT_CODE.contains(folder))
                 .containsExactlyInAnyOrderElementsOf(MODULES.keySet());
     }
@@ -165,7 +165,7 @@ class ArchitectureTest {
                             used -> {
                                 SourceTree.Module home = homes.getOrDefault(used.getName(), module);
                                 return !home.equals(module)
-                                        && !allowed(module).contains(home.folder());
+                                        && !allowed(module).contains(home.name());
                             });
             noClasses()
                     .should()
@@ -313,12 +313,12 @@ class ArchitectureTest {
 
     private static List<SourceTree.Module> codeModules() {
         return SourceTree.modules().stream()
-                .filter(module -> !WITHOUT_CODE.contains(module.folder()))
+                .filter(module -> !WITHOUT_CODE.contains(module.name()))
                 .toList();
     }
 
     private static Set<String> allowed(SourceTree.Module module) {
-        return MODULES.getOrDefault(module.folder(), Set.of());
+        return MODULES.getOrDefault(module.name(), Set.of());
     }
 
     private static String longestPrefix(List<String> packages, String className) {
@@ -334,7 +334,7 @@ class ArchitectureTest {
 
     private static JavaClasses core() {
         return CODE.entrySet().stream()
-                .filter(entry -> entry.getKey().folder().equals("ha-core"))
+                .filter(entry -> entry.getKey().name().equals("ha-core"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("ha-core is not compiled"))
                 .getValue();

@@ -20,7 +20,7 @@ class BomTest {
         assertThat(ours().stream().map(Pom.Dependency::artifactId))
                 .containsExactlyElementsOf(
                         SourceTree.modules().stream()
-                                .map(SourceTree.Module::folder)
+                                .map(SourceTree.Module::name)
                                 .filter(folder -> !NOT_IN_BOM.contains(folder))
                                 .map(folder -> "tamada-" + folder)
                                 .toList());
@@ -52,7 +52,7 @@ class BomTest {
         assertThat(SourceTree.modules())
                 .allSatisfy(module ->
                         assertThat(module.pom().text("artifactId"))
-                                .isEqualTo("tamada-" + module.folder()));
+                                .isEqualTo("tamada-" + module.name()));
     }
 
     private List<Pom.Dependency> ours() {

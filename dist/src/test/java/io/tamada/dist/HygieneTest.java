@@ -31,13 +31,13 @@ class HygieneTest {
                             "ha-core/src/main/java/io/tamada/ha/time/SystemTime.java",
                             "the port's real clocks"),
                     Map.entry(
-                            "testkit/src/main/java/io/tamada/testkit/Eventually.java",
+                            "testing/testkit/src/main/java/io/tamada/testkit/Eventually.java",
                             "waits for real servers"),
                     Map.entry(
-                            "testkit/src/main/java/io/tamada/testkit/Waiter.java",
+                            "testing/testkit/src/main/java/io/tamada/testkit/Waiter.java",
                             "the real one of two ways to wait"),
                     Map.entry(
-                            "simulator/src/main/java/io/tamada/simulator/Campaign.java",
+                            "testing/simulator/src/main/java/io/tamada/simulator/Campaign.java",
                             "tells people how fast it goes"),
                     Map.entry(
                             "dcs-raft/src/",
@@ -103,7 +103,7 @@ class HygieneTest {
         for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".java"))) {
             String name = SourceTree.name(file);
             if (name.contains("/src/main/")
-                    && !name.matches("(jdbc|harness|simulator|testkit|examples)\\b.*")) {
+                    && !name.matches("(jdbc|testing/(harness|simulator|testkit)|examples)\\b.*")) {
                 String code = SourceTree.withoutComments(SourceTree.text(file));
                 if (!code.contains("getMessage() == null")) {
                     found.addAll(matches(file, code, MESSAGE_IN_TEXT));

@@ -40,7 +40,7 @@ class ServicesTest {
         ServiceLoader.load(DcsProvider.class)
                 .forEach(provider -> loaded.add(provider.getClass().getName()));
         for (SourceTree.Module module : SourceTree.compiledModules()) {
-            if (module.folder().startsWith("dcs-") && !module.folder().equals("dcs-support")) {
+            if (module.name().startsWith("dcs-") && !module.name().equals("dcs-support")) {
                 Set<String> named =
                         services(module).getOrDefault(DcsProvider.class.getName(), Set.of());
                 assertThat(named).as("providers that %s names", module).isNotEmpty();

@@ -142,6 +142,11 @@ final class SourceTree {
     /// A module by its folder.
     record Module(String folder) {
 
+        /// The artifact's name without `tamada-`.
+        String name() {
+            return folder.substring(folder.lastIndexOf('/') + 1);
+        }
+
         Path directory() {
             return TOP.resolve(folder);
         }

@@ -7,17 +7,18 @@
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
     <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>tamada-simulator</artifactId>
+  <artifactId>tamada-testkit</artifactId>
 
-  <name>Tamada simulator</name>
-  <description>The production engine with simulated time, DCS, network and PostgreSQL</description>
+  <name>Tamada test kit</name>
+  <description>Contract tests for DCS backends, with an in-memory DCS, a simulated PostgreSQL, a manual clock and server fixtures</description>
 
   <properties>
-    <module.name>io.tamada.simulator</module.name>
-    <!-- The simulator schedules virtual threads itself, for which the JDK has no public API. -->
-    <tests.jvmArguments>-Xmx1g -XX:+UseSerialGC -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</tests.jvmArguments>
+    <module.name>io.tamada.testkit</module.name>
+    <!-- Two test JVMs, because much of the build waits for this module. -->
+    <tests.forks>2</tests.forks>
   </properties>
 
   <dependencies>
@@ -30,12 +31,14 @@
       <artifactId>tamada-dcs-support</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-testkit</artifactId>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>compile</scope>
     </dependency>
     <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-pg-manager</artifactId>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
 </project>

@@ -7,6 +7,7 @@
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
     <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>tamada-benchmarks</artifactId>

@@ -7,15 +7,18 @@
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
     <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>tamada-testkit-cluster</artifactId>
+  <artifactId>tamada-simulator</artifactId>
 
-  <name>Tamada test cluster</name>
-  <description>A JUnit extension that runs a PostgreSQL cluster with automatic failover for application tests</description>
+  <name>Tamada simulator</name>
+  <description>The production engine with simulated time, DCS, network and PostgreSQL</description>
 
   <properties>
-    <module.name>io.tamada.testkit.cluster</module.name>
+    <module.name>io.tamada.simulator</module.name>
+    <!-- The simulator schedules virtual threads itself, for which the JDK has no public API. -->
+    <tests.jvmArguments>-Xmx1g -XX:+UseSerialGC -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</tests.jvmArguments>
   </properties>
 
   <dependencies>
@@ -25,26 +28,15 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-dcs-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-pg-manager</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-node</artifactId>
-    </dependency>
-    <!-- JUnit and AssertJ come with the test kit. -->
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>compile</scope>
     </dependency>
   </dependencies>
 </project>

@@ -7,17 +7,16 @@
     <groupId>io.tamada</groupId>
     <artifactId>tamada-parent</artifactId>
     <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>tamada-testkit</artifactId>
+  <artifactId>tamada-testkit-cluster</artifactId>
 
-  <name>Tamada test kit</name>
-  <description>Contract tests for DCS backends, with an in-memory DCS, a simulated PostgreSQL, a manual clock and server fixtures</description>
+  <name>Tamada test cluster</name>
+  <description>A JUnit extension that runs a PostgreSQL cluster with automatic failover for application tests</description>
 
   <properties>
-    <module.name>io.tamada.testkit</module.name>
-    <!-- Two test JVMs, because much of the build waits for this module. -->
-    <tests.forks>2</tests.forks>
+    <module.name>io.tamada.testkit.cluster</module.name>
   </properties>
 
   <dependencies>
@@ -27,8 +26,17 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-dcs-support</artifactId>
+      <artifactId>tamada-testkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-pg-manager</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-node</artifactId>
+    </dependency>
+    <!-- JUnit and AssertJ come with the test kit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
