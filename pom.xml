@@ -72,13 +72,11 @@
 
     <errorprone.excluded>none</errorprone.excluded>
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the build reproducible. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- `mvn verify` excludes the tests tagged `integration`, `./check` excludes those tagged `full`, and `mvn -Pit verify` runs
-         all. -->
+    <!-- `mvn verify` excludes the tests tagged `integration`, and `mvn -Pit verify` runs all. -->
     <tests.excludedTags>integration</tests.excludedTags>
     <tests.timeoutSeconds>600</tests.timeoutSeconds>
     <tests.forks>1</tests.forks>
@@ -386,29 +384,6 @@
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <!-- Most libraries are still automatic modules. The `exports` lint would demand `requires static transitive` for
-                   the nullness annotations, and users would then need them to compile. -->
-              <arg>-Xlint:all,-exports,-requires-automatic,-requires-transitive-automatic</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded} -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -418,13 +393,6 @@
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.7.0</version>
-          <dependencies>
-            <dependency>
-              <groupId>org.codehaus.mojo</groupId>
-              <artifactId>extra-enforcer-rules</artifactId>
-              <version>${extra-enforcer-rules.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -515,7 +483,7 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
-          <!-- A separate execution that runs first, so that an old JDK is reported before anything else fails. -->
+          <!-- Runs first, so that an old JDK is reported before anything else fails. -->
           <execution>
             <id>tools</id>
             <phase>validate</phase>
@@ -533,49 +501,6 @@
                 </requireMavenVersion>
               </rules>
             </configuration>
-          </execution>
-          <execution>
-            <id>dependencies</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <dependencyConvergence />
-                <requireUpperBoundDeps />
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>log4j:*</exclude>
-                    <exclude>commons-logging:*</exclude>
-                    <exclude>io.netty:netty-all</exclude>
-                    <exclude>com.alipay.sofa:hessian</exclude>
-                  </excludes>
-                </bannedDependencies>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreClasses>
-                    <ignoreClass>module-info</ignoreClass>
-                    <!-- Test packages have the same names as the packages that they test. -->
-                    <ignoreClass>io.tamada.*.package-info</ignoreClass>
-                  </ignoreClasses>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <!-- A late phase, so that unfinished code can be compiled and tested before it is formatted. -->
-          <execution>
-            <id>format</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>
@@ -595,6 +520,105 @@
   </build>
 
   <profiles>
+    <!-- The linters, which dev/lint runs. They compile into a directory of their own: Maven would skip classes that a build
+         without them has left, and tests may be running on those. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <directory>target/lint</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <!-- Most libraries are still automatic modules. The `exports` lint would demand `requires static transitive` for
+                       the nullness annotations, and users would then need them to compile. -->
+                  <arg>-Xlint:all,-exports,-requires-automatic,-requires-transitive-automatic</arg>
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded} -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>${extra-enforcer-rules.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>dependencies</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence />
+                    <requireUpperBoundDeps />
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>log4j:*</exclude>
+                        <exclude>commons-logging:*</exclude>
+                        <exclude>io.netty:netty-all</exclude>
+                        <exclude>com.alipay.sofa:hessian</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreClasses>
+                        <ignoreClass>module-info</ignoreClass>
+                        <!-- Test packages have the same names as the packages that they test. -->
+                        <ignoreClass>io.tamada.*.package-info</ignoreClass>
+                      </ignoreClasses>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- All tests, including those with real DCS servers and PostgreSQL. `./check` uses this profile after it has prepared the
          host. -->
     <profile>
@@ -629,7 +653,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Builds the Javadoc of every module. The compiler checks the comments in every build. -->
+    <!-- Builds the Javadoc of every module. The profile `lint` checks the comments too. -->
     <profile>
       <id>docs</id>
       <build>

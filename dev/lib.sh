@@ -39,15 +39,25 @@ require_jdk() {
     PATH=$JAVA_HOME/bin:$PATH
 }
 
-# Call these before and after a build of the distribution. The stamp holds the checksum of the sources, and its modification time
-# is the start of the build. A failed build leaves no stamp.
+# Call these before and after a build of the distribution. The stamp holds the checksum of the sources; a failed build leaves none.
+# The class caches survive a build that produces the same jars.
 build_stamp=dist/target/.build-began
 build_begins() {
     mkdir -p target
+    if compgen -G 'dist/target/tamada/lib/*.aot' >/dev/null; then
+        rm -rf target/previous-lib
+        mv dist/target/tamada/lib target/previous-lib
+    fi
     rm -rf dist/target/tamada "$build_stamp"
     sources >target/.build-began
 }
-build_ended() { mv target/.build-began "$build_stamp"; }
+build_ended() {
+    if diff --brief --exclude='*.aot*' target/previous-lib dist/target/tamada/lib >/dev/null 2>&1; then
+        mv target/previous-lib/*.aot dist/target/tamada/lib
+    fi
+    rm -rf target/previous-lib
+    mv target/.build-began "$build_stamp"
+}
 
 # is_built: whether the distribution exists and was built from the current sources.
 is_built() { [ -x dist/target/tamada/bin/tamada ] && [ -r "$build_stamp" ] && [ "$(sources)" = "$(<"$build_stamp")" ]; }
@@ -57,6 +67,9 @@ sources() {
     find . \( -name .git -o -name target -o -path '*/src/test' \) -prune -o \
         -type f \( -path '*/src/main*' -o -path './dev/*/*.java' -o -name pom.xml -o -path ./LICENSE -o -path './docs/*' -o -path ./README.md -o -path ./CHANGELOG.md -o -path ./CONTRIBUTING.md \) -print0 | LC_ALL=C sort -z | xargs -0 cksum | cksum
 }
+
+# source_files: prints the paths of all files of the source tree, which may be a copy without Git.
+source_files() { find . \( -name .git -o -name target -o -name .idea -o -name '*.log' \) -prune -o -type f -printf '%P\n' | LC_ALL=C sort; }
 
 # copy_tools DIRECTORY: copies the classes of the programs in dev/, and their dependencies that are not in the distribution's
 # lib/.
@@ -124,10 +137,25 @@ require_maven() {
 require_compiler() {
     command -v "${CC:-cc}" >/dev/null || { install gcc libc6-dev && command -v "${CC:-cc}" >/dev/null; } ||
         fail "a C compiler is missing. Install one (Debian, Ubuntu: apt install gcc libc6-dev), or set CC to it."
-    # Optional: with it the jar gets a lease guard for aarch64 too.
-    [ "$(uname -m)" != x86_64 ] || command -v aarch64-linux-gnu-gcc >/dev/null ||
-        install gcc-aarch64-linux-gnu libc6-dev-arm64-cross || true
 }
+
+# With it the jar gets a lease guard for the other architecture too. Fails if there is none.
+find_cross_compiler() {
+    case $(uname -m) in
+        x86_64) command -v aarch64-linux-gnu-gcc >/dev/null || install gcc-aarch64-linux-gnu libc6-dev-arm64-cross ;;
+        *) command -v x86_64-linux-gnu-gcc >/dev/null || install gcc-x86-64-linux-gnu libc6-dev-amd64-cross ;;
+    esac
+}
+
+# For whatever is released.
+require_cross_compiler() {
+    find_cross_compiler ||
+        fail "a release needs the lease guards for x86-64 and aarch64, and the cross compiler is missing." \
+            "Install it (Debian, Ubuntu on x86-64: apt install gcc-aarch64-linux-gnu libc6-dev-arm64-cross)."
+}
+
+# has_both_guards JAR
+has_both_guards() { [ "$("$JAVA_HOME/bin/jar" --list --file "$1" | grep -cE 'lease-guard-linux-(x86_64|aarch64)$')" = 2 ]; }
 
 # Puts the binaries of the newest PostgreSQL (initdb, postgres, pg_rewind, …) on the PATH.
 require_postgresql() {
@@ -144,10 +172,13 @@ require_postgresql() {
 }
 
 # Unpacks the servers that the integration tests use, and exports their location. The tests of a missing server are skipped and
-# listed in the test report.
+# listed in the test report. TAMADA_TIER, which ./check sets, leaves out those that only a higher tier needs.
 require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
-    "$repository/dev/servers/install" etcd consul kubernetes patroni postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus ||
+    local servers=(etcd patroni)
+    [ "${TAMADA_TIER:-}" = quick ] ||
+        servers+=(consul kubernetes postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
+    "$repository/dev/servers/install" "${servers[@]}" ||
         say "Tests that need the missing servers are skipped." >&2
 }
 
@@ -170,6 +201,7 @@ require_clock() {
 
 # For the console tests. Without a browser they are skipped and listed in the test report.
 require_browser() {
+    [ "${TAMADA_TIER:-full}" = full ] || return 0
     command -v chromedriver >/dev/null && command -v chromium >/dev/null || install chromium chromium-driver ||
         say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
 }

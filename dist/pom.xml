@@ -20,7 +20,8 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <skipTests>false</skipTests>
+    <!-- Cluster tests mostly wait, so three run in parallel. -->
+    <tests.forks>3</tests.forks>
   </properties>
 
   <dependencies>
@@ -65,16 +66,6 @@
     </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
-      <artifactId>tamada-testkit-cluster</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-simulator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
       <artifactId>tamada-harness</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -112,39 +103,15 @@
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The long tests then start early. -->
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
         <executions>
+          <!-- Most tests run the distribution's programs, and must wait until it is built. -->
           <execution>
             <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/BadInputTest.java</exclude>
-                <exclude>**/ConfigureTest.java</exclude>
-                <exclude>**/DropInTest.java</exclude>
-                <exclude>**/SpiloTest.java</exclude>
-                <exclude>**/cluster/*Test.java</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <!-- Tests that run the distribution's programs must wait until it is built. -->
-          <execution>
-            <id>programs</id>
             <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <!-- Cluster tests mostly wait, so three run in parallel. -->
-              <forkCount>3</forkCount>
-              <!-- The long tests then start early. -->
-              <runOrder>reversealphabetical</runOrder>
-              <includes>
-                <include>**/BadInputTest.java</include>
-                <include>**/ConfigureTest.java</include>
-                <include>**/DropInTest.java</include>
-                <include>**/SpiloTest.java</include>
-                <include>**/cluster/*Test.java</include>
-              </includes>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -238,7 +205,6 @@
   </build>
 
   <profiles>
-    <!-- The integration tests start hundreds of agents, so this profile records the class cache first. -->
     <profile>
       <id>it</id>
       <dependencies>
@@ -335,49 +301,27 @@
           </exclusions>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>start-cache</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <executable>${project.basedir}/../dev/record</executable>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
-    <!-- -Dtest overrides the includes and excludes of both executions. Run the selection once, when the programs are built. -->
+    <!-- Modules that the tests inspect. A build without tests does not need them. -->
     <profile>
-      <id>selected-tests</id>
+      <id>inspected-modules</id>
       <activation>
         <property>
-          <name>test</name>
+          <name>!maven.test.skip</name>
         </property>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <dependencies>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-testkit-cluster</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
+          <artifactId>tamada-simulator</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>
