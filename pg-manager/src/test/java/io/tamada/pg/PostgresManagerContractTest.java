@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The contract on real servers.
 @Tag("integration")
+@Tag("smoke")
 class PostgresManagerContractTest extends PostgresContract implements PostgresContract.World {
 
     @TempDir Path folder;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 
 /// The store contract by version 3 of the interface.
 @Tag("integration")
+@Tag("smoke")
 class Etcd3ContractTest extends DcsServerContract {
 
     @Override

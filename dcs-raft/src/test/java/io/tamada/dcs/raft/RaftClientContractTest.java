@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /// The contract as members without a node see it.
 @Tag("integration")
+@Tag("smoke")
 class RaftClientContractTest extends RaftContract {
 
     @Override

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// One primary after another is killed while replication is stalled. Synchronous replication loses
 /// no acknowledged commit; asynchronous replication does, which shows that the test can fail.
 @Tag("integration")
+@Tag("smoke")
 @Timeout(600)
 class FailoversTest {
 

@@ -1,0 +1,42 @@
+# The parts of ./check, in their order: part NAME TIER STAGE COMMAND...
+#
+# A tier (quick, all, full) includes those before it. The stages are:
+#   host        first, in the caller's tree and as the caller, who may be root
+#   background  only computes, so it runs at the lowest priority beside the main stage, which mostly waits
+#   main        one after another
+#   last        builds again, so nothing may run beside it
+#
+# `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Every test belongs to exactly one part.
+
+part releases           full  host       dev/releases
+part package            full  host       as_root dev/package-test
+part image              full  host       as_root dev/image-test
+part kubernetes         full  host       as_root dev/kubernetes/test
+
+part shellcheck         all   background dev/shellcheck
+part lint               all   background dev/lint
+part short-simulation   quick background dev/simulate --check --hours 15
+part simulation         all   background dev/simulate --check --hours 100
+part long-simulation    full  background dev/simulate --check
+
+part unit               quick main       tests '!integration & !smoke & !full' .
+part smoke              quick main       tests 'smoke & !full' .
+part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
+part clusters           all   main       tests 'integration & !smoke & !full' '^dist/'
+part examples           all   main       dev/examples
+part demo               all   main       ./demo --check
+part full-servers       full  main       tests full '^(?!dist/|pg-manager/)'
+part full-postgresql    full  main       tests full '^pg-manager/(?!.*\dTest)'
+part full-versions      full  main       tests full '^pg-manager/.*\dTest'
+part full-clusters-a-d  full  main       tests full '^dist/.*/[A-D]'
+part full-clusters-e-l  full  main       tests full '^dist/.*/[E-L]'
+part full-clusters-m-o  full  main       tests full '^dist/.*/[M-O]'
+part full-clusters-p-t  full  main       tests full '^dist/.*/[P-T]'
+part full-clusters-u-z  full  main       tests full '^dist/.*/[U-Z]'
+part pooler-demo        full  main       ./demo --pooler --check
+part upgrade-demo       full  main       ./demo --upgrade --check
+part earlier-programs   full  main       dev/compatibility-test
+part chaos              full  main       dev/chaos --sync --seconds 45 --seed 1
+part chaos-etcd         full  main       dev/chaos --etcd --quorum --seconds 45 --seed 2
+
+part publish            full  last       publish
