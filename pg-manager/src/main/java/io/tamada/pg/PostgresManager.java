@@ -12,6 +12,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -55,6 +56,7 @@ import io.tamada.pg.storage.DataLocation;
 import io.tamada.pg.storage.StorageProbe;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
+import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -103,6 +105,7 @@ public final class PostgresManager implements PostgresControl {
     private final SlotProof slotProof = new SlotProof();
     private final DivergenceCheck divergence;
     private final LocalLineage lineage = new LocalLineage();
+    private final OriginFile origin = new OriginFile();
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Set<String> firstLocation;
@@ -307,6 +310,7 @@ public final class PostgresManager implements PostgresControl {
         if (seen.running() != null) {
             tasks.seenReady(now);
         }
+        origin.refresh(now.data);
         Lineage promotions = lineage.of(now.data, seen);
         dataFacts =
                 new DataFacts(
@@ -410,6 +414,16 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
+    public @Nullable TimelineOrigin timelineOrigin() {
+        return origin.current();
+    }
+
+    @Override
+    public void storeTimelineOrigin(TimelineOrigin value) {
+        origin.store(instance, value);
+    }
+
+    @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
         PostgresInstance now = instance;
         String detached = memory.creation.isFilling() ? null : detachment();
@@ -470,6 +484,10 @@ public final class PostgresManager implements PostgresControl {
         health.taskBegins(task);
         try {
             configuration.join(now);
+            if (!(task instanceof PostgresTask.Stop)) {
+                // A start as a standby erases the evidence that the server was promoted.
+                origin.flush(now);
+            }
             TaskResult result = tasks.run(now, task, progress);
             if (task instanceof PostgresTask.CopyLogicalSlots) {
                 slots.copyEnded(result);

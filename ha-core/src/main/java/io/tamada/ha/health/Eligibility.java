@@ -3,6 +3,7 @@ package io.tamada.ha.health;
 import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.Lineage;
@@ -70,6 +71,17 @@ public record Eligibility(
     public boolean isOutOfFailsafe(MemberName name) {
         FailsafeList list = view.failsafe().value();
         return settings.failsafe() != FailsafeMode.OFF && !list.isEmpty() && !list.includes(name);
+    }
+
+    /// Whether the member may be requested as a candidate; its position is checked later. A
+    /// failover without a leader may name diverged data, because that is how an operator chooses a
+    /// branch.
+    public boolean admits(FailoverRequest request, Answered a) {
+        boolean choosesBranch =
+                request instanceof FailoverRequest.Failover
+                        && view.isLeaderless()
+                        && a.obstacles().equals(Set.of(PromotionObstacle.DIVERGED));
+        return !a.tags().noFailover() && (!a.watchdogFailed() || choosesBranch);
     }
 
     /// Returns the first objection for one of the given reasons; null if there is none.

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Instant;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param storage a fault of the data storage; null if none is known
 /// @param missingWal WAL that a standby needs and its upstream has removed; null if none is known
 /// @param data other properties of the data directory
+/// @param origin what is stored with the data about its timeline; null for nothing
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
@@ -57,6 +59,7 @@ public record Observation(
         @Nullable StorageFault storage,
         @Nullable MissingWal missingWal,
         DataFacts data,
+        @Nullable TimelineOrigin origin,
         ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
@@ -70,6 +73,54 @@ public record Observation(
         // Journals of earlier releases do not have these.
         data = Objects.requireNonNullElse(data, DataFacts.NONE);
         health = Objects.requireNonNullElse(health, ServerHealth.UNKNOWN);
+    }
+
+    /// Creates an observation without a [TimelineOrigin].
+    public Observation(
+            MemberSettings me,
+            ClusterSettings settings,
+            ConfigDocument ownConfig,
+            StoreAnswer store,
+            DcsCapabilities capabilities,
+            LocalPostgres postgres,
+            @Nullable HeldLease lease,
+            boolean leaseRefused,
+            TaskView task,
+            List<PendingRequest> requests,
+            boolean watchdogHealthy,
+            @Nullable StorageFault storage,
+            @Nullable MissingWal missingWal,
+            DataFacts data,
+            ServerHealth health,
+            @Nullable FailsafePromise ping,
+            boolean leaving,
+            Evidence evidence,
+            Memory memory,
+            long now,
+            Instant wall) {
+        this(
+                me,
+                settings,
+                ownConfig,
+                store,
+                capabilities,
+                postgres,
+                lease,
+                leaseRefused,
+                task,
+                requests,
+                watchdogHealthy,
+                storage,
+                missingWal,
+                data,
+                null,
+                health,
+                ping,
+                leaving,
+                evidence,
+                memory,
+                now,
+                wall);
     }
 
     /// Creates an observation without [DataFacts] and [ServerHealth].

@@ -95,6 +95,8 @@ public enum Rule {
             "not following the leader: the data has diverged and must be reinitialized: %s"),
     NEWER_TIMELINE_KEPT(
             "not following or rewinding: the local data is on a later timeline than the leader"),
+    UNAUTHORIZED_TIMELINE_KEPT(
+            "not following or rewinding: this server was promoted without the leader lease"),
     CLONE_DIVERGED("reinitializing due to diverged timelines: %s"),
     CLONE_AFTER_REWIND_FAILED("reinitializing because pg_rewind failed: %s"),
 
@@ -103,6 +105,7 @@ public enum Rule {
             "the cluster has no leader, and PostgreSQL is not ready for the leader race"),
     FENCE_WITHOUT_LEASE("demoted self: a primary must not accept writes without the leader lease"),
     FENCE_OLD_TIMELINE("demoted self: the local timeline %s is behind the cluster timeline %s"),
+    FENCE_UNAUTHORIZED_PRIMARY("demoted self: this server was promoted without the leader lease"),
     RETAKE_LEASE(
             "the cluster has no leader and this member is a running primary: acquiring the leader lease"),
     RETAKE_LEASE_AGAIN(
@@ -138,6 +141,8 @@ public enum Rule {
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
     DCS_OUTDATED(
             "not promoting: the DCS is older than the data, and %s may have commits that this member lacks; start them, or accept the data loss with tamadactl failover"),
+    TWO_BRANCHES(
+            "not promoting: this member and %s are on different branches, and both may have acknowledged commits"),
     WIN_RACE("acquiring the leader lease as the healthiest member"),
     LOST_RACE("failed to acquire the leader lease: checking for a new leader"),
     NOT_THE_HEALTHIEST("following a different leader because i am not the healthiest node: %s"),

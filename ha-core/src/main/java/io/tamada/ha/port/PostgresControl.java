@@ -8,6 +8,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
@@ -71,6 +72,16 @@ public interface PostgresControl extends AutoCloseable {
     ///
     /// @param timelines may omit those before its lowest; empty if they are unknown
     default void expectTimelines(Set<Timeline> timelines) {}
+
+    /// Returns the origin that is stored with the data as of the last [#look], or was passed to
+    /// [#storeTimelineOrigin] since; null if there is none. Returns immediately.
+    default @Nullable TimelineOrigin timelineOrigin() {
+        return null;
+    }
+
+    /// Stores the origin durably with the data, so that a copy or a rewind replaces both. Without
+    /// it, more elections wait for an operator after a restore of the DCS. Returns immediately.
+    default void storeTimelineOrigin(TimelineOrigin origin) {}
 
     /// Runs a short operation.
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException;

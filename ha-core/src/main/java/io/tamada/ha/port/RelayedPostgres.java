@@ -8,6 +8,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
@@ -70,6 +71,16 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
         server.expectTimelines(timelines);
+    }
+
+    @Override
+    public @Nullable TimelineOrigin timelineOrigin() {
+        return server.timelineOrigin();
+    }
+
+    @Override
+    public void storeTimelineOrigin(TimelineOrigin origin) {
+        server.storeTimelineOrigin(origin);
     }
 
     @Override

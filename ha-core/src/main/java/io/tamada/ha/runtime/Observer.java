@@ -8,11 +8,13 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.lease.LeaseState;
 import io.tamada.ha.policy.lease.WriteAuthority;
@@ -139,28 +141,35 @@ final class Observer {
         // timestamp.
         long now = context.time().nanos();
         discardStaleView(now);
-        return new Observation(
-                me,
-                settings,
-                ownConfig,
-                store,
-                context.store().capabilities(),
-                postgres,
-                context.keeper().current(),
-                context.keeper().wasRefused(),
-                task,
-                requests.pending(),
-                context.watchdog().isHealthy(),
-                context.postgres().storageFault(),
-                context.postgres().missingWal(),
-                context.postgres().dataFacts(),
-                context.postgres().health(),
-                voteState.promiseToAnother(),
-                leaving,
-                evidence,
-                memory,
-                now,
-                context.time().wall());
+        Observation seen =
+                new Observation(
+                        me,
+                        settings,
+                        ownConfig,
+                        store,
+                        context.store().capabilities(),
+                        postgres,
+                        context.keeper().current(),
+                        context.keeper().wasRefused(),
+                        task,
+                        requests.pending(),
+                        context.watchdog().isHealthy(),
+                        context.postgres().storageFault(),
+                        context.postgres().missingWal(),
+                        context.postgres().dataFacts(),
+                        context.postgres().timelineOrigin(),
+                        context.postgres().health(),
+                        voteState.promiseToAnother(),
+                        leaving,
+                        evidence,
+                        memory,
+                        now,
+                        context.time().wall());
+        TimelineOrigin origin = Origins.toStore(seen);
+        if (origin != null) {
+            context.postgres().storeTimelineOrigin(origin);
+        }
+        return seen;
     }
 
     /// The host may have been suspended since it read the DCS. Within one ttl another member may

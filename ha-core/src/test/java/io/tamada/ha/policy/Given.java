@@ -20,6 +20,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -39,6 +40,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.WalSender;
@@ -679,6 +681,7 @@ final class Given {
                 storage,
                 missingWal,
                 data,
+                origin,
                 health,
                 ping,
                 leaving,
@@ -686,6 +689,14 @@ final class Given {
                 memory,
                 now,
                 WALL);
+    }
+
+    private @Nullable TimelineOrigin origin;
+
+    /// What is stored about this promotion, in the notation of a lineage.
+    Given origin(String promotion, boolean authorized) {
+        origin = new TimelineOrigin(Lineage.parse(promotion).promotions().getLast(), authorized);
+        return this;
     }
 
     private boolean configMissing;

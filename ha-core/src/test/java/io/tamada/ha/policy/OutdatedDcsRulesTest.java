@@ -9,6 +9,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Initialization;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
@@ -116,13 +117,71 @@ class OutdatedDcsRulesTest {
         aheadOfTheDcs().failoverTo("a").turn().passes(Rule.WIN_RACE);
     }
 
-    @Test
-    void the_member_that_wrote_the_timeline_needs_nobody() {
-        aheadOfTheDcs()
+    private static final String SECOND = "2@0/1F4#7";
+
+    private static Given wroteTheTimeline() {
+        return aheadOfTheDcs()
+                .data(
+                        new DataFacts(
+                                Set.of(),
+                                timelines(500).history(),
+                                DataFacts.Interrupted.NOTHING,
+                                false,
+                                Lineage.parse("1@0/0 " + SECOND),
+                                2))
                 .remember(m -> m.dcs = m.dcs.leading(Timeline.of(2)))
-                .later(Duration.ofMinutes(5))
+                .later(Duration.ofMinutes(5));
+    }
+
+    @Test
+    void the_member_that_wrote_the_timeline_under_the_lease_needs_nobody() {
+        wroteTheTimeline().origin(SECOND, true).turn().passes(Rule.WIN_RACE);
+        wroteTheTimeline().turn().holds(Rule.DCS_OUTDATED);
+    }
+
+    @Test
+    void only_an_election_abandons_the_wal_of_a_peer() {
+        wroteTheTimeline()
+                .peer("b", standbyAt(400))
+                .peer("c", standbyAt(900))
+                .turn()
+                .holds(Rule.TWO_BRANCHES);
+        wroteTheTimeline()
+                .origin(SECOND, true)
+                .peer("c", standbyAt(900))
                 .turn()
                 .passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_promotion_without_the_lease_is_no_evidence_against_the_dcs() {
+        wroteTheTimeline().origin(SECOND, false).turn().holds(Rule.NOT_SYNCHRONOUS);
+        wroteTheTimeline()
+                .origin(SECOND, false)
+                .leader("c")
+                .turn()
+                .holds(Rule.UNAUTHORIZED_TIMELINE_KEPT);
+    }
+
+    @Test
+    void a_server_that_was_promoted_by_hand_is_adopted_only_in_a_pause_or_by_an_empty_dcs() {
+        wroteTheTimeline()
+                .origin("1@0/0", true)
+                .primary(2, 1000)
+                .turn()
+                .passes(Rule.FENCE_UNAUTHORIZED_PRIMARY);
+        wroteTheTimeline()
+                .origin("1@0/0", true)
+                .primary(2, 1000)
+                .paused()
+                .turn()
+                .passes(Rule.RETAKE_LEASE);
+        wroteTheTimeline()
+                .origin("1@0/0", true)
+                .primary(2, 1000)
+                .optime(0)
+                .turn()
+                .passes(Rule.RETAKE_LEASE);
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.health.Eligibility;
-import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -16,6 +15,7 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.endpoint.SwitchoverRequests.Action;
@@ -26,7 +26,6 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +39,6 @@ final class SwitchoverEndpoint {
 
     /// The timeout for the result is twice this value, or twice `loop_wait` if that is longer.
     private static final long WAIT_SECONDS_MIN = 10;
-
-    /// As in Patroni. The leader checks positions and timelines when it reads the request.
-    private static final Set<Reason> REFUSED_AT_ONCE =
-            Set.of(Reason.UNREACHABLE, Reason.NOFAILOVER, Reason.OBSTACLE);
 
     private final HaNode node;
     private final StoreCommands store;
@@ -120,26 +115,23 @@ final class SwitchoverEndpoint {
         return switch (SwitchoverRequests.candidates(asked, view, settings)) {
             case Candidates.Impossible(String text) -> text;
             case Candidates.Found(List<MemberStatus> members) ->
-                    anyIsFit(members, Eligibility.of(view, settings))
+                    anyIsFit(asked.toStore(), members, Eligibility.of(view, settings))
                             ? null
                             : SwitchoverRequests.impossible(
                                     asked, "no good candidates have been found");
         };
     }
 
-    private boolean anyIsFit(List<MemberStatus> members, Eligibility rules)
+    private boolean anyIsFit(FailoverRequest request, List<MemberStatus> members, Eligibility rules)
             throws InterruptedException {
         List<Peer> peers =
                 members.stream()
                         .filter(m -> m.apiUrl() != null)
                         .map(m -> new Peer(m.name(), String.valueOf(m.apiUrl())))
                         .toList();
-        return node
-                .peers()
-                .ask(peers, Deadline.after(node.time(), PEER_TIMEOUT))
-                .entrySet()
-                .stream()
-                .anyMatch(e -> rules.first(e.getKey(), e.getValue(), REFUSED_AT_ONCE) == null);
+        return node.peers().ask(peers, Deadline.after(node.time(), PEER_TIMEOUT)).values().stream()
+                .anyMatch(answer ->
+                        answer instanceof PeerAnswer.Answered a && rules.admits(request, a));
     }
 
     private static @Nullable MemberName holder(ClusterView view) {

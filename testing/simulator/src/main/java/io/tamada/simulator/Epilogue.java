@@ -59,6 +59,7 @@ final class Epilogue {
                 this::holdUpTheWinner,
                 this::loseTheLeaderKey,
                 this::repairByHandDuringAPause,
+                this::promoteAStandbyByHand,
                 this::oneOperatorError,
                 this::loseTwoLeadersInARow);
     }
@@ -239,6 +240,21 @@ final class Epilogue {
             default -> interruptTheRepair(leader);
         }
         pass(3 * ttl + SECOND);
+    }
+
+    /// The leader goes on committing, and then all members forget what they have seen.
+    private void promoteAStandbyByHand() {
+        Machine standby = random().nextInt(3) == 0 ? await(m -> m.postgres().isStreaming()) : null;
+        if (standby != null) {
+            long later = 2 * SECOND + random().nextLong(3 * ttl);
+            if (random().nextBoolean()) {
+                begin(new Fault.KillAgent(standby.name()), 0, later + ttl);
+            }
+            begin(new Fault.PromoteByHand(standby.name()), SECOND, 0);
+            pass(later);
+            faults.schedule(FaultPlan.restartOfAll(members, ttl, random()));
+            pass(4 * ttl);
+        }
     }
 
     /// The backup predates a switchover, and the old leader has fallen behind since.

@@ -278,6 +278,7 @@ final class Lies {
                 o.storage(),
                 o.missingWal(),
                 o.data(),
+                o.origin(),
                 o.health(),
                 ping,
                 o.leaving(),

@@ -149,6 +149,7 @@ final class Liveness {
             return false;
         }
         return server.lacksLog()
+                || mine.isUnauthorized()
                 || sharesNumber(mine, theirs)
                 || mine.branch().timeline() > theirs.branch().timeline()
                 || (!setup.divergedMayGo()

@@ -34,6 +34,8 @@ public final class Simulation {
     /// One in this many clusters is created as a standby cluster, and one more is demoted.
     private static final int STANDBY_ONE_IN = 10;
 
+    private static final int RESTART_ONE_IN = 8;
+
     /// A strong reference, so that the logger stays disabled. The trace shows the engines'
     /// decisions.
     private static final Logger ENGINE_LOG = silenced();
@@ -152,6 +154,7 @@ public final class Simulation {
             } else {
                 episode();
             }
+            sometimesRestartAll();
             faults.heal();
             if (!recovered()) {
                 return;
@@ -160,10 +163,22 @@ public final class Simulation {
         }
         for (Runnable act : epilogue.acts()) {
             act.run();
+            sometimesRestartAll();
             faults.heal();
             if (!recovered()) {
                 return;
             }
+        }
+    }
+
+    /// Restarts the whole cluster before it has recovered from the last faults.
+    private void sometimesRestartAll() {
+        if (scheduler.random().nextInt(RESTART_ONE_IN) == 0) {
+            long seconds = 5L + scheduler.random().nextInt(2 * setup.ttlSeconds());
+            faults.heal();
+            faults.schedule(
+                    FaultPlan.restartOfAll(members(), seconds * SECOND, scheduler.random()));
+            pass(seconds + 3);
         }
     }
 

@@ -101,6 +101,11 @@ public final class Waits {
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
                             "start a member that has the data, or, if that cluster was deleted, remove its leftover state with: tamadactl remove CLUSTER");
         }
+        if (rule == Rule.TWO_BRANCHES) {
+            return AlarmCode.NO_LEADER.problem(
+                    "the cluster has no leader (" + step.says() + ")",
+                    "compare their data, and name the member whose branch continues: tamadactl failover CLUSTER --candidate MEMBER");
+        }
         if (rule == Rule.WAIT_FOR_RESUME) {
             return AlarmCode.LONG_WAIT.problem(
                     step.says(), "repair this member, or run: tamadactl resume");

@@ -66,6 +66,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < stored.timeline()) {
             return d.fence(Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
         }
+        if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && Origins.isUnauthorized(d.seen)) {
+            return d.fence(Rule.FENCE_UNAUTHORIZED_PRIMARY);
+        }
         SystemId cluster = stored.systemId();
         boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
         Decision lease =

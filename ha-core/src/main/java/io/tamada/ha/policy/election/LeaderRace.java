@@ -2,7 +2,6 @@ package io.tamada.ha.policy.election;
 
 import static io.tamada.ha.policy.election.ElectionRules.SOON;
 
-import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LeaderKey;
@@ -160,9 +159,9 @@ record LeaderRace(
         if (question != null) {
             return question;
         }
-        Set<Reason> unhealthy = Set.of(Reason.NOFAILOVER, Reason.OBSTACLE);
         if (d.answerOf(target) instanceof Answered a
-                && Candidates.eligibility(d, view).first(target, a, unhealthy) == null) {
+                && request != null
+                && Candidates.eligibility(d, view).admits(request, a)) {
             // A candidate that has received all WAL does not stop its receiver for a comparison.
             boolean compares =
                     a.leaseGeneration() != null
@@ -258,6 +257,12 @@ record LeaderRace(
     }
 
     private Decision acquire() {
+        boolean chosen =
+                request instanceof FailoverRequest.Failover && d.me().equals(request.target());
+        String other = chosen ? null : OutdatedDcs.otherBranch(d);
+        if (other != null) {
+            return d.holdFor(SOON, Rule.TWO_BRANCHES, other);
+        }
         if (!d.notYet(Rule.WIN_RACE)) {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
         }

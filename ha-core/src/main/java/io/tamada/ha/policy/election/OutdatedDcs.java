@@ -1,8 +1,10 @@
 package io.tamada.ha.policy.election;
 
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -68,6 +70,7 @@ public final class OutdatedDcs {
         TimelineHistory stored = view.history();
         if (mine == null
                 || mine.isEmpty()
+                || Origins.isUnauthorized(d.seen)
                 || Timelines.isAnnounced(view, d.seen.data().lineage().timeline())) {
             return false;
         }
@@ -101,7 +104,8 @@ public final class OutdatedDcs {
     }
 
     /// Returns the members that a candidate must still hear from when the keys are outdated. This
-    /// is empty for the member that wrote the latest timeline, and in asynchronous mode.
+    /// is empty for the member that wrote the latest timeline under the lease, and in asynchronous
+    /// mode.
     ///
     /// @return the members that have not reported their final WAL position
     static Set<MemberName> unheard(DecisionContext d, ClusterView view, @Nullable Timeline mine) {
@@ -111,7 +115,9 @@ public final class OutdatedDcs {
                         && (view.sync().value().isActive() || known.sync().isActive());
         Set<MemberName> unheard = new TreeSet<>();
         if (!isOutdated(d, view)
-                || (mine != null && mine.equals(known.ledTimeline()))
+                || (mine != null
+                        && mine.equals(known.ledTimeline())
+                        && Origins.isAuthorized(d.seen))
                 || !(promised || Candidates.eligibility(d, view).isOutOfFailsafe(d.me()))) {
             return unheard;
         }
@@ -123,6 +129,35 @@ public final class OutdatedDcs {
         unheard.removeIf(name ->
                 name.equals(d.me()) || LivePeers.hasShownAllWal(d, name) || hasNoData(d, name));
         return unheard;
+    }
+
+    /// Finds another branch that may have acknowledged commits, if the DCS lacks the local
+    /// timeline. A peer's WAL past the fork point is harmless only if an election has abandoned it.
+    ///
+    /// @return who has that branch; null if there is none
+    static @Nullable String otherBranch(DecisionContext d) {
+        ClusterView view = d.storedView();
+        if (d.standbyCluster() || !lacksMyTimeline(d, view)) {
+            return null;
+        }
+        Lineage mine = d.seen.data().lineage();
+        if (Origins.leaderWroteElsewhere(view, mine)) {
+            return "the last leader";
+        }
+        if (Origins.isAuthorized(d.seen)) {
+            return null;
+        }
+        for (MemberName peer : Candidates.allKnownPeers(d, view).keySet()) {
+            if (d.answerOf(peer) instanceof PeerAnswer.Answered a
+                    && !a.hasDiverged()
+                    && Eligibility.hasDiverged(
+                            d.seen.data().history(),
+                            Timelines.number(a.timeline()),
+                            a.position())) {
+                return peer.value();
+            }
+        }
+        return null;
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.

@@ -12,6 +12,7 @@ import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
 import io.tamada.ha.policy.election.LivePeers;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.leader.LeaderRules;
 import io.tamada.ha.policy.leader.SteppingDown;
@@ -39,7 +40,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
             LeaseState.trust(d);
             return null;
         }
-        if (!primary) {
+        if (!primary || Origins.isUnauthorized(d.seen)) {
             // A previous agent may have requested a promotion, which cannot be cancelled.
             return giveUp(Rule.RELEASE_FOR_ELECTION);
         }

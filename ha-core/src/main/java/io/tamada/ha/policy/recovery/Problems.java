@@ -14,6 +14,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.slots.LostSlots;
 import io.tamada.ha.policy.standby.MissingWalRules;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the problems of the local data and server.
 public final class Problems {
+
+    private static final String UNAUTHORIZED = "this server was promoted without the leader lease";
 
     private Problems() {}
 
@@ -113,6 +116,9 @@ public final class Problems {
 
     public static @Nullable String ofOtherBranch(
             Observation seen, RewindState state, @Nullable ClusterView last) {
+        if (Origins.isUnauthorized(seen)) {
+            return UNAUTHORIZED;
+        }
         boolean diverged =
                 state instanceof RewindState.Needed || state instanceof RewindState.Failed;
         LocalPostgres.Server server = seen.postgres().running();
@@ -146,6 +152,9 @@ public final class Problems {
     }
 
     public static @Nullable Problem of(Observation seen, RewindState state) {
+        if (Origins.isUnauthorized(seen)) {
+            return ofUnauthorizedPromotion(seen);
+        }
         return switch (state) {
             case RewindState.Needed _ when isOnLaterTimeline(seen) ->
                     AlarmCode.DATA_ON_LATER_TIMELINE.problem(
@@ -164,6 +173,16 @@ public final class Problems {
                     diverged(seen, ", and pg_rewind failed (" + problem + ")");
             default -> null;
         };
+    }
+
+    private static Problem ofUnauthorizedPromotion(Observation seen) {
+        ClusterView view = seen.view();
+        return view != null && view.isLeaderless()
+                ? AlarmCode.DATA_DIVERGED.problem(
+                        MemberStatus.DIVERGED + ": " + UNAUTHORIZED,
+                        "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
+                                + seen.me().name())
+                : diverged(seen, ": " + UNAUTHORIZED);
     }
 
     private static Problem diverged(Observation seen, String detail) {

@@ -9,6 +9,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
 import io.tamada.ha.port.Divergence;
@@ -34,6 +35,10 @@ public final class RewindRules {
     public static @Nullable Decision decide(
             DecisionContext d, ClusterView view, @Nullable MemberName leader) {
         Upstream source = Upstreams.authority(d, view, leader);
+        if (Origins.isUnauthorized(d.seen)) {
+            // Without a leader the server runs as a standby, so that an operator can choose it.
+            return source.isNone() ? null : d.hold(Rule.UNAUTHORIZED_TIMELINE_KEPT);
+        }
         if (source.isNone()) {
             return d.memory.rewind instanceof RewindState.Needed needed && needed.isForGood()
                     ? refuseToFollow(d, needed.reason())

@@ -14,6 +14,7 @@ import io.tamada.ha.policy.agent.CommonRules;
 import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.RewindRules;
@@ -42,6 +43,9 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     public @Nullable Decision follow() {
+        if (Origins.isUnauthorized(d.seen) && !d.seen.postgres().mayAcceptWrites()) {
+            return d.hold(Rule.UNAUTHORIZED_TIMELINE_KEPT);
+        }
         return switch (d.seen.postgres()) {
             case LocalPostgres.Standby standby -> standby(standby);
             case LocalPostgres.Starting starting -> starting(starting);

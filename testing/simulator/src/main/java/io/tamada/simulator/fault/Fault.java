@@ -132,6 +132,9 @@ public sealed interface Fault {
     /// An operator pauses the cluster, and resumes it at the end.
     record Pause() implements Fault {}
 
+    /// An operator runs `pg_ctl promote` on a standby.
+    record PromoteByHand(String machine) implements Fault {}
+
     /// An operator restarts PostgreSQL.
     record Restart(String machine) implements Fault {}
 

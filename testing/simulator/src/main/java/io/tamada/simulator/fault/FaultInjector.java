@@ -118,6 +118,7 @@ public final class FaultInjector {
                     Fault.HangPromotion _ ->
                     obstruct(fault, true);
             case Fault.SmartShutdown(String name) -> machine(name).postgres().stopSmart();
+            case Fault.PromoteByHand(String name) -> machine(name).postgres().promoteByHand();
             case Fault.BulkWrite(String name) -> machine(name).postgres().writeBulk();
             case Fault.RemoveLog(String name) -> machine(name).postgres().removeLog();
             case Fault.CutFromStore(String name, Direction direction) ->
@@ -255,6 +256,7 @@ public final class FaultInjector {
                     Fault.OverrideSyncNames _,
                     Fault.RemoveLog _,
                     Fault.BulkWrite _,
+                    Fault.PromoteByHand _,
                     Fault.LoseLeaderKey _,
                     Fault.AddMember _,
                     Fault.Switchover _,

@@ -116,6 +116,20 @@ public final class FaultPlan {
         return List.of(new Entry(random.nextLong(SECOND), 3600 * SECOND, new Fault.PowerOff(lost)));
     }
 
+    /// All hosts lose power, or all agents are stopped in good order. They start again at nearly
+    /// the same time, knowing only what is on disk and in the DCS.
+    public static List<Entry> restartOfAll(
+            List<String> machines, long downNanos, RandomGenerator random) {
+        boolean clean = random.nextBoolean();
+        return machines.stream()
+                .map(name ->
+                        new Entry(
+                                random.nextLong(SECOND),
+                                downNanos + random.nextLong(2 * SECOND),
+                                clean ? new Fault.StopAgent(name) : new Fault.PowerOff(name)))
+                .toList();
+    }
+
     /// One member falls behind because of a partition or a slow network. Then all others lose
     /// power, in quick succession or at once. Tests whether the lagging member may lead.
     private List<Entry> onlyTheLaggardIsLeft(int seconds) {

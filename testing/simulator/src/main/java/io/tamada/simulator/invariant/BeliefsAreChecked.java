@@ -24,6 +24,9 @@ public final class BeliefsAreChecked extends Watching {
     @Override
     public void rewinding(PostgresServer server, DataDirectory data, DataDirectory source) {
         starting(server, data);
+        if (data.isUnauthorized()) {
+            violated(server.machine().name() + " was rewound after a manual promotion");
+        }
         if (data.branch().timeline() > source.branch().timeline()) {
             violated(
                     server.machine().name()

@@ -26,7 +26,9 @@ public final class OneWritablePrimary extends Watching {
             return;
         }
         for (Machine other : world().machines()) {
-            if (other != server.machine() && other.postgres().isWritable()) {
+            if (other != server.machine()
+                    && other.postgres().isWritable()
+                    && !other.postgres().isUnauthorized()) {
                 violated(
                         server.machine().name()
                                 + " became writable while "

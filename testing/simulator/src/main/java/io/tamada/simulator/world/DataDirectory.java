@@ -4,6 +4,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class DataDirectory {
     Upstream upstream = Upstream.none();
     String synchronousStandbyNames = "";
     int newestTimeline = 1;
+    @Nullable TimelineOrigin origin;
 
     /// The unfinished operation that has changed some of the files, if any.
     @Nullable Partial partial;
@@ -63,6 +65,7 @@ public final class DataDirectory {
     /// Adopts the source's WAL history, as a base backup or a rewind does.
     final void follow(DataDirectory source) {
         branch = source.branch;
+        origin = source.origin;
         position = source.position;
         checkpoint = source.position;
         checkpointTimeline = source.branch.timeline();
@@ -76,6 +79,11 @@ public final class DataDirectory {
     /// Whether the data is complete, so that a server can start on it.
     public boolean isConsistent() {
         return partial == null || partial == Partial.BOOTSTRAP;
+    }
+
+    /// Whether the agent has recorded that this data was promoted without the lease.
+    public boolean isUnauthorized() {
+        return origin != null && !origin.authorized();
     }
 
     String effectiveNames() {

@@ -45,7 +45,7 @@ public final class Machine {
 
     /// The observers of this host.
     WorldObserver oracle() {
-        return oracle;
+        return postgres.isUnauthorized() ? new Announcer(List.of()) : oracle;
     }
 
     /// Differs between hosts and after every boot.

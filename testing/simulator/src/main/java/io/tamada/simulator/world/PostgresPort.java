@@ -7,6 +7,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -182,6 +183,20 @@ public final class PostgresPort implements PostgresControl {
                 false,
                 data == null ? Lineage.UNKNOWN : Looks.lineage(data.branch),
                 data == null ? 0 : data.newestTimeline);
+    }
+
+    @Override
+    public @Nullable TimelineOrigin timelineOrigin() {
+        DataDirectory data = server.disk();
+        return data == null ? null : data.origin;
+    }
+
+    @Override
+    public void storeTimelineOrigin(TimelineOrigin origin) {
+        DataDirectory data = server.disk();
+        if (data != null) {
+            data.origin = origin;
+        }
     }
 
     /// Reports missing WAL without any detection delay.

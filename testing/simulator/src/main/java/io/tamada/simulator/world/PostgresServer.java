@@ -50,6 +50,7 @@ public final class PostgresServer {
     private boolean waitsForClients;
     private final Set<Obstruction> obstructions = EnumSet.noneOf(Obstruction.class);
     private boolean streamRefused;
+    private boolean promotedByHand;
     private boolean stoppedToHandOver;
     private boolean checkpointed = true;
     private Instant startedAt = Instant.EPOCH;
@@ -194,6 +195,7 @@ public final class PostgresServer {
             machine.oracle().stopsServing(this);
         }
         if (next == Phase.DOWN) {
+            promotedByHand = false;
             waitsForClients = false;
             obstructions.remove(Obstruction.POSTMASTER_HANGS);
         }
@@ -535,6 +537,20 @@ public final class PostgresServer {
             checkpointed = true;
             tellAgent();
         }
+    }
+
+    /// `pg_ctl promote`, behind the agent's back.
+    public void promoteByHand() {
+        if (phase == Phase.STANDBY && machine.isRunning()) {
+            promotedByHand = true;
+            promote();
+        }
+    }
+
+    /// Whether it has run since [#promoteByHand] without the leader key. The invariants do not
+    /// cover what such a server does.
+    public boolean isUnauthorized() {
+        return promotedByHand && !machine.name().equals(world.store().value("leader"));
     }
 
     void promote() {

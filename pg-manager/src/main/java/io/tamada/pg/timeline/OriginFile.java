@@ -1,0 +1,84 @@
+package io.tamada.pg.timeline;
+
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the [TimelineOrigin] in the data directory, as one line such as `authorized
+/// 2@0/3000148#8516`. Base backups and `pg_rewind` copy it together with the data that it
+/// describes.
+public final class OriginFile {
+
+    private static final System.Logger LOG = System.getLogger(OriginFile.class.getName());
+
+    private static final String FILE = "tamada.origin";
+    private static final String AUTHORIZED = "authorized ";
+    private static final String UNAUTHORIZED = "unauthorized ";
+
+    private final AtomicReference<@Nullable TimelineOrigin> unsaved = new AtomicReference<>();
+    private volatile @Nullable TimelineOrigin current;
+    private boolean failing;
+
+    public @Nullable TimelineOrigin current() {
+        return current;
+    }
+
+    /// Reads the file again, because the data may have been replaced.
+    public void refresh(DataDirectory data) {
+        TimelineOrigin waiting = unsaved.get();
+        current = waiting != null ? waiting : read(data);
+    }
+
+    private static @Nullable TimelineOrigin read(DataDirectory data) {
+        try {
+            String line = Files.readString(data.file(FILE)).strip();
+            Lineage named = Lineage.parse(line.substring(line.indexOf(' ') + 1));
+            return named.isKnown() && (line.startsWith(AUTHORIZED) || line.startsWith(UNAUTHORIZED))
+                    ? new TimelineOrigin(named.promotions().getLast(), line.startsWith(AUTHORIZED))
+                    : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /// Writes in the background, so that the HA cycle does not wait for the disk.
+    public void store(PostgresInstance instance, TimelineOrigin origin) {
+        unsaved.set(origin);
+        current = origin;
+        Thread.ofVirtual().name("timeline-origin").start(() -> flush(instance));
+    }
+
+    /// Completes a write. After a failure, the engine finds the old content and stores it again.
+    public synchronized void flush(PostgresInstance instance) {
+        TimelineOrigin origin = unsaved.get();
+        if (origin == null) {
+            return;
+        }
+        try {
+            if (instance.data.hasData() && instance.postmaster.fault() == null) {
+                AtomicFile.write(
+                        instance.data.file(FILE),
+                        (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)
+                                + origin.promotion()
+                                + "\n",
+                        AtomicFile.permissionsIn(instance.data.root()));
+            }
+            failing = false;
+        } catch (IOException e) {
+            LOG.log(
+                    failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                    "Could not write {0}: {1}",
+                    instance.data.file(FILE),
+                    e.toString());
+            failing = true;
+        } finally {
+            unsaved.compareAndSet(origin, null);
+        }
+    }
+}
