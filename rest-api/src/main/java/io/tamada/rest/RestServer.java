@@ -1,6 +1,7 @@
 package io.tamada.rest;
 
 import io.tamada.ha.HaNode;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
@@ -183,8 +184,16 @@ public final class RestServer implements AutoCloseable {
 
     private Response guarded(Routes.Route route, Request request, Authorization by)
             throws InterruptedException {
-        Response refusal = by.refusal(route.guard(), request, node.status().view());
-        return refusal != null ? refusal : admission.answer(route, request);
+        ClusterView view = node.status().view();
+        Response refusal = by.refusal(route.guardOf(request), request, view);
+        if (refusal != null) {
+            return refusal;
+        }
+        boolean seesMore =
+                !route.forOperators().equals(route.endpoint())
+                        && by.refusal(Authorization.Guard.CHANGES_STATE, request, view) == null;
+        return admission.answer(
+                seesMore ? new Routes.Route(route.guard(), route.forOperators()) : route, request);
     }
 
     private static Response probed(Request request, Response response) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// Checks a dynamic configuration on this member, and serves the earlier ones.
 record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
@@ -33,7 +34,9 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
     static Operation historyOperation() {
         return Operation.of(
                         "Returns the last changes of the dynamic configuration that this member has seen.")
-                .answers(200, "A list of `time` and `changes`, newest first. Secrets are masked.")
+                .answers(
+                        200,
+                        "A list of `time` and `changes`, newest first. Only a caller who may change the configuration gets the values, with recognized secrets masked.")
                 .answers(501, NO_SERVICE);
     }
 
@@ -96,6 +99,15 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
     }
 
     Response history(Request request) throws InterruptedException {
+        return history(UnaryOperator.identity());
+    }
+
+    /// No pattern finds every secret, and a value may have been replaced because it had one.
+    Response historyWithoutValues(Request request) throws InterruptedException {
+        return history(line -> line.split(": ", 2)[0] + ": changed");
+    }
+
+    private Response history(UnaryOperator<String> shown) throws InterruptedException {
         ConfigService service = program.configService().orElse(null);
         return service == null
                 ? Response.text(501, NO_SERVICE)
@@ -108,7 +120,10 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
                                                         "time",
                                                         change.time().toString(),
                                                         "changes",
-                                                        change.changes())))
+                                                        change.changes().stream()
+                                                                .map(shown)
+                                                                .distinct()
+                                                                .toList())))
                                 .toList());
     }
 

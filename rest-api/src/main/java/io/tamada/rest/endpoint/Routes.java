@@ -18,7 +18,22 @@ import java.util.TreeSet;
 public final class Routes implements AutoCloseable {
 
     /// The access level and handler of a method and path.
-    public record Route(Guard guard, Endpoint endpoint) {}
+    ///
+    /// @param forOperators the handler for callers who may also change the configuration
+    public record Route(Guard guard, Endpoint endpoint, Endpoint forOperators) {
+
+        public Route(Guard guard, Endpoint endpoint) {
+            this(guard, endpoint, endpoint);
+        }
+
+        /// Recorded observations contain earlier configurations, from which secrets may have been
+        /// removed.
+        public Guard guardOf(Request request) {
+            return guard == Guard.READS_DETAILS && request.isAsked(ReadEndpoints.OBSERVATIONS)
+                    ? Guard.CHANGES_STATE
+                    : guard;
+        }
+    }
 
     /// A route with its documentation.
     public record Described(String method, String path, Guard guard, Operation operation) {}
@@ -62,10 +77,14 @@ public final class Routes implements AutoCloseable {
         status(new EventsEndpoint(node));
         configuration(new ConfigEndpoint(node, store, bytesMax));
         change("POST", "/config-check", ConfigReviewEndpoint.checkOperation(), configCheck);
-        read(
+        add(
+                "GET",
                 "/config-history",
                 ConfigReviewEndpoint.historyOperation(),
-                new Turns(1, review::history));
+                new Route(
+                        Guard.READS_DETAILS,
+                        new Turns(1, review::historyWithoutValues),
+                        new Turns(1, review::history)));
         change(
                 "POST",
                 "/config-previous",
@@ -501,9 +520,12 @@ public final class Routes implements AutoCloseable {
 
     private void add(
             String method, String path, Guard guard, Operation operation, Endpoint endpoint) {
-        described.add(new Described(method, path, guard, operation));
-        byPath.computeIfAbsent(firstPart(path), _ -> new LinkedHashMap<>())
-                .put(method, new Route(guard, endpoint));
+        add(method, path, operation, new Route(guard, endpoint));
+    }
+
+    private void add(String method, String path, Operation operation, Route route) {
+        described.add(new Described(method, path, route.guard(), operation));
+        byPath.computeIfAbsent(firstPart(path), _ -> new LinkedHashMap<>()).put(method, route);
     }
 
     /// Returns all routes in documentation order.
