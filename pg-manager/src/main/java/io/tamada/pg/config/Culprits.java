@@ -26,7 +26,7 @@ final class Culprits {
         @Nullable String without(Set<String> changes) throws InterruptedException;
     }
 
-    /// The search then ends, and all changes that remain are rejected.
+    /// The limit for each kind of search. Changes that neither has reached are rejected.
     private static final int TRIALS_MAX = 200;
 
     private Culprits() {}
@@ -53,11 +53,33 @@ final class Culprits {
                 }
             }
             Set<String> blamed =
-                    !curing.isEmpty() ? curing : !involved.isEmpty() ? involved : remaining;
+                    !curing.isEmpty()
+                            ? curing
+                            : !involved.isEmpty() ? involved : necessary(remaining, out, trial);
+            if (blamed.isEmpty()) {
+                // The failure has not recurred.
+                break;
+            }
             found.add(new Rejection(blamed, reason));
             out.addAll(blamed);
         }
         return found;
+    }
+
+    /// Several changes fail alike, so that leaving out one shows nothing. Admits them one by one
+    /// instead.
+    private static Set<String> necessary(Set<String> suspects, Set<String> out, Trial trial)
+            throws InterruptedException {
+        Set<String> held = new TreeSet<>(suspects);
+        held.addAll(out);
+        for (Set<String> unit : units(suspects).stream().limit(TRIALS_MAX).toList()) {
+            held.removeAll(unit);
+            if (trial.without(held) != null) {
+                held.addAll(unit);
+            }
+        }
+        held.removeAll(out);
+        return held;
     }
 
     /// A certificate and its key work only together, so the TLS parameters are one unit.

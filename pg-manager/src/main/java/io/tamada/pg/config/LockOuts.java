@@ -98,12 +98,20 @@ record LockOuts(@Nullable String total, List<String> partial) {
         Credentials role = login.role();
         String user = role.usernameOrSystemUser();
         boolean noTls = rules.tlsOff() || "disable".equals(role.tls().get("sslmode"));
-        HbaRules.Rule rule = rules.entries().match(login.database(), user, login.host(), noTls);
-        if (rule == null) {
-            return rules.entries().match(login.database(), user, login.host(), false) == null
+        List<HbaRules.Rule> possible =
+                rules.entries().candidates(login.database(), user, login.host(), noTls);
+        if (possible.isEmpty()) {
+            return rules.entries().candidates(login.database(), user, login.host(), false).isEmpty()
                     ? "no entry matches"
                     : "only a hostssl entry matches, but TLS is off";
         }
+        return possible.stream().allMatch(rule -> refusal(rule, role) != null)
+                ? refusal(possible.getLast(), role)
+                : null;
+    }
+
+    private static @Nullable String refusal(HbaRules.Rule rule, Credentials role) {
+        String user = role.usernameOrSystemUser();
         String why =
                 switch (rule.method()) {
                     case "reject" -> "rejects it";

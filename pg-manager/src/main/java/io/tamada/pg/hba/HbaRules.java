@@ -4,19 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of `pg_hba.conf`. The first entry that matches a connection applies.
 ///
-/// Anything that cannot be evaluated from the entries alone (groups, included files, unresolvable
-/// host names) is assumed to match and to allow the connection, to avoid false alarms.
+/// Much cannot be evaluated from the entries alone: included files, groups, patterns, host names,
+/// and whether a client uses TLS. Such an entry may apply, and so may those after it.
+///
+/// @param wrong the lines that are not understood
 public record HbaRules(List<Rule> rules, List<String> wrong) {
 
-    private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|[^\\s,]+");
-    private static final Pattern FIELD =
-            Pattern.compile("(?:\"[^\"]*\"|[^\\s,]+)(?:\\s*,\\s*(?:\"[^\"]*\"|[^\\s,]+))*");
+    private static final String TOKEN = "(?:\"[^\"]*\"|[^\\s,\"]++)++";
+    private static final Pattern WORD = Pattern.compile(TOKEN);
+    private static final Pattern FIELD = Pattern.compile(TOKEN + "(?:,\\s*" + TOKEN + ")*+");
+
+    /// The type and method of an `include`, and of a line that is not understood.
+    private static final String UNKNOWN = "unknown";
+
     private static final Set<String> TYPES =
             Set.of("local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc");
     private static final Set<String> METHODS =
@@ -46,7 +54,7 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
         }
     }
 
-    /// The result of evaluating the entries for a connection.
+    /// The result of evaluating the entries for a connection, best first.
     public enum Answer {
         ADMITTED,
         /// Allowed with a password.
@@ -63,16 +71,15 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
     public static HbaRules of(List<String> lines) {
         List<Rule> rules = new ArrayList<>();
         List<String> wrong = new ArrayList<>();
-        for (String each : lines) {
+        for (String each : String.join("\n", lines).replaceAll("\\\\\r?\n", "").lines().toList()) {
             String line = each.replaceFirst("^([^\"#]*(?:\"[^\"]*\"[^\"#]*)*)#.*$", "$1").strip();
-            if (line.isEmpty() || line.startsWith("include")) {
+            if (line.isEmpty()) {
                 continue;
             }
             Rule rule = rule(line);
-            if (rule == null) {
+            rules.add(rule != null ? rule : new Rule(line, List.of(UNKNOWN, "", "", "", UNKNOWN)));
+            if (rule == null && !line.startsWith("include") && !line.contains("@")) {
                 wrong.add(line);
-            } else {
-                rules.add(rule);
             }
         }
         return new HbaRules(rules, wrong);
@@ -84,88 +91,113 @@ public record HbaRules(List<Rule> rules, List<String> wrong) {
         while (field.find()) {
             parts.add(field.group());
         }
-        boolean local = parts.getFirst().equals("local");
-        if (!TYPES.contains(parts.getFirst()) || parts.size() < (local ? 4 : 5)) {
+        List<String> bare = parts.stream().map(part -> part.replace("\"", "")).toList();
+        boolean local = !bare.isEmpty() && bare.getFirst().equals("local");
+        if (bare.size() < (local ? 4 : 5) || !TYPES.contains(bare.getFirst())) {
             return null;
         }
-        String address = local ? "" : parts.get(3);
+        String address = local ? "" : bare.get(3);
         int method = local ? 3 : 4;
-        if (!local && parts.size() > 5 && parts.get(4).matches("[0-9]+(\\.[0-9]+){3}")) {
-            address = address + "/" + parts.get(4);
+        if (!local && bare.size() > 5 && Network.isMask(bare.get(4))) {
+            address = address + "/" + bare.get(4);
             method = 5;
         }
-        String word = parts.get(method).toLowerCase(Locale.ROOT);
+        String word = bare.get(method).toLowerCase(Locale.ROOT);
         return METHODS.contains(word) && (local || Network.isAddress(address))
-                ? new Rule(line, List.of(parts.get(0), parts.get(1), parts.get(2), address, word))
+                ? new Rule(line, List.of(bare.get(0), parts.get(1), parts.get(2), address, word))
                 : null;
     }
 
-    /// Evaluates a connection of a user from a host to a database, or to `replication`.
+    /// Returns the best possible result for a connection of a user from a host to a database, or to
+    /// `replication`.
     public Answer asks(String database, String user, String host, boolean tlsRefused) {
-        Rule rule = match(database, user, host, tlsRefused);
-        if (rule == null) {
-            return Answer.NO_LINE;
+        return candidates(database, user, host, tlsRefused).stream()
+                .map(rule ->
+                        switch (rule.method()) {
+                            case "reject" -> Answer.REJECTED;
+                            case "scram-sha-256", "md5", "password" -> Answer.PASSWORD;
+                            default -> Answer.ADMITTED;
+                        })
+                .sorted()
+                .findFirst()
+                .orElse(Answer.NO_LINE);
+    }
+
+    /// Returns the entries that may apply to a connection, up to the first that certainly matches.
+    ///
+    /// @param host the client's host, a socket directory, or null for any host
+    public List<Rule> candidates(
+            String database, String user, @Nullable String host, boolean tlsRefused) {
+        List<Rule> found = new ArrayList<>();
+        for (Rule rule : rules) {
+            Match match = match(rule.fields(), database, user, host, tlsRefused);
+            if (match != Match.NO) {
+                found.add(rule);
+            }
+            if (match == Match.YES) {
+                break;
+            }
         }
-        return switch (rule.method()) {
-            case "reject" -> Answer.REJECTED;
-            case "scram-sha-256", "md5", "password" -> Answer.PASSWORD;
-            default -> Answer.ADMITTED;
+        return found;
+    }
+
+    private static Match match(
+            List<String> fields,
+            String database,
+            String user,
+            @Nullable String host,
+            boolean tlsRefused) {
+        String type = fields.getFirst();
+        if (type.equals(UNKNOWN)) {
+            return Match.MAYBE;
+        }
+        boolean socket = host != null && host.startsWith("/");
+        Match transport =
+                switch (type) {
+                    case "local", "host" -> Match.YES;
+                    case "hostssl" -> tlsRefused ? Match.NO : Match.MAYBE;
+                    case "hostnossl" -> tlsRefused ? Match.YES : Match.MAYBE;
+                    default -> Match.MAYBE;
+                };
+        Match match =
+                transport
+                        .and(Match.of(type.equals("local") == socket))
+                        .and(any(fields.get(1), word -> database(word, database, user)))
+                        .and(
+                                any(
+                                        fields.get(2),
+                                        word ->
+                                                word.startsWith("+")
+                                                        ? Match.MAYBE
+                                                        : name(word, user)));
+        return socket || match == Match.NO ? match : match.and(Network.holds(fields.get(3), host));
+    }
+
+    private static Match any(String list, Function<String, Match> test) {
+        return WORD.matcher(list)
+                .results()
+                .map(MatchResult::group)
+                .map(word -> word.startsWith("@") ? Match.MAYBE : test.apply(word))
+                .reduce(Match.NO, Match::or);
+    }
+
+    /// Only the keyword matches a replication connection. A quoted keyword is a name.
+    private static Match database(String word, String database, String user) {
+        if (database.equals("replication")) {
+            return Match.of(word.equals(database));
+        }
+        return switch (word) {
+            case "sameuser" -> Match.of(database.equals(user));
+            case "samerole", "samegroup" -> Match.MAYBE;
+            default -> name(word, database);
         };
     }
 
-    /// Returns the entry that applies to a connection; null for none.
-    ///
-    /// @param host the client's host, a socket directory, or null for the most favorable host
-    public @Nullable Rule match(
-            String database, String user, @Nullable String host, boolean tlsRefused) {
-        boolean socket = host != null && host.startsWith("/");
-        for (Rule rule : rules) {
-            String type = rule.fields().get(0);
-            if (type.equals("local") == socket
-                    && !type.equals("hostgssenc")
-                    && !(type.equals("hostssl") && tlsRefused)
-                    && names(rule.fields().get(1), database, "replication", user)
-                    && names(rule.fields().get(2), user, "", user)
-                    && (socket || covers(rule, host))) {
-                return rule;
-            }
-        }
-        return null;
-    }
-
-    private static boolean covers(Rule rule, @Nullable String host) {
-        String address = rule.fields().get(3);
-        return host != null
-                ? Network.mayHold(address, host)
-                : !rule.method().equals("reject") || Network.isEverywhere(address);
-    }
-
-    /// Whether a database or user list matches a name.
-    ///
-    /// @param notAll a name that `all` does not match
-    private static boolean names(String list, String wanted, String notAll, String user) {
-        Matcher word = WORD.matcher(list);
-        while (word.find()) {
-            String each = word.group();
-            String bare = each.replace("\"", "");
-            boolean quoted = each.startsWith("\"");
-            if (bare.equals(wanted)
-                    || (!quoted && each.equals("all") && !wanted.equals(notAll))
-                    || (!quoted && each.equals("sameuser") && wanted.equals(user))
-                    || (!quoted && (each.startsWith("+") || each.startsWith("@")))
-                    || (each.startsWith("/") && matches(each.substring(1), wanted))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean matches(String pattern, String name) {
-        try {
-            return Pattern.compile(pattern).matcher(name).find();
-        } catch (java.util.regex.PatternSyntaxException e) {
-            return true;
-        }
+    private static Match name(String word, String wanted) {
+        String bare = word.replace("\"", "");
+        return bare.startsWith("/") || word.contains("\"\"")
+                ? Match.MAYBE
+                : Match.of(word.equals("all") || bare.equals(wanted));
     }
 
     /// Returns the entries that allow connections from any address without a password.

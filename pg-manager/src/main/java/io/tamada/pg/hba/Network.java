@@ -4,12 +4,13 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Evaluates the address field of `pg_hba.conf`.
 final class Network {
 
     private static final Set<String> WORDS = Set.of("all", "samehost", "samenet");
-    private static final String NUMBERS = "[0-9a-fA-F:.]+(/[0-9.]+)?";
+    private static final String NUMBERS = "[0-9a-fA-F:.]+(/[0-9a-fA-F:.]+)?";
 
     private Network() {}
 
@@ -29,35 +30,52 @@ final class Network {
         try {
             int bytes = InetAddress.getByName(text.substring(0, slash)).getAddress().length;
             String length = text.substring(slash + 1);
-            return length.contains(".")
-                    ? bytes == 4
+            return isMask(length)
+                    ? mask(length, bytes).length == bytes
                     : length.length() <= 3 && Integer.parseInt(length) <= bytes * 8;
         } catch (UnknownHostException | NumberFormatException e) {
             return false;
         }
     }
 
+    static boolean isMask(String text) {
+        return text.matches("[0-9]+(\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+");
+    }
+
     static boolean isEverywhere(String text) {
         return text.equals("all") || text.endsWith("/0") || text.endsWith("/0.0.0.0");
     }
 
-    /// Whether the address field matches a host; true if that cannot be determined.
-    static boolean mayHold(String text, String host) {
+    /// Whether the address field matches a host. A name also depends on the reverse lookup.
+    ///
+    /// @param host null for any host
+    static Match holds(String text, @Nullable String host) {
+        if (text.equals("all")) {
+            return Match.YES;
+        }
+        if (host == null) {
+            return Match.MAYBE;
+        }
         int slash = text.indexOf('/');
         if (slash < 0) {
-            return WORDS.contains(text)
-                    || text.startsWith(".")
-                    || text.equals(host)
-                    || sameAddress(text, host);
+            return Match.MAYBE.and(
+                    Match.of(
+                            WORDS.contains(text)
+                                    || text.startsWith(".")
+                                    || text.equals(host)
+                                    || sameAddress(text, host)));
         }
         try {
             byte[] net = InetAddress.getByName(text.substring(0, slash)).getAddress();
             byte[] mask = mask(text.substring(slash + 1), net.length);
             InetAddress[] addresses = InetAddress.getAllByName(host);
-            return Arrays.stream(addresses)
-                    .anyMatch(address -> isWithin(address.getAddress(), net, mask));
+            long within =
+                    Arrays.stream(addresses)
+                            .filter(address -> isWithin(address.getAddress(), net, mask))
+                            .count();
+            return within == 0 ? Match.NO : within == addresses.length ? Match.YES : Match.MAYBE;
         } catch (UnknownHostException e) {
-            return true;
+            return Match.MAYBE;
         }
     }
 
@@ -72,7 +90,7 @@ final class Network {
     }
 
     private static byte[] mask(String text, int bytes) throws UnknownHostException {
-        if (text.contains(".")) {
+        if (isMask(text)) {
             return InetAddress.getByName(text).getAddress();
         }
         byte[] mask = new byte[bytes];
