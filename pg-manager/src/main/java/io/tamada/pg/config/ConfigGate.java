@@ -160,7 +160,8 @@ final class ConfigGate {
         return new ConfigurationCheck(rejected, known, warnings, restart(instance, own.accepted()));
     }
 
-    private PendingRestart restart(PostgresInstance instance, ServerConfig config) {
+    private PendingRestart restart(PostgresInstance instance, ServerConfig config)
+            throws InterruptedException {
         ServerConfig present = lastGood.inForce(instance);
         if (present == null || instance.postmaster.find() == null) {
             return PendingRestart.NONE;

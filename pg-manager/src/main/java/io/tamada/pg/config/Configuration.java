@@ -10,6 +10,7 @@ import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.config.ConfigWriter.Plan;
 import io.tamada.pg.server.Callbacks;
 import io.tamada.pg.server.Changes;
@@ -169,30 +170,47 @@ public final class Configuration implements AutoCloseable {
         TaskResult attempt() throws InterruptedException;
     }
 
-    /// Starts the server. If it fails on settings that have never started, tries again with their
-    /// previous values.
+    /// Starts the server. If it fails twice with the same error on parameters that have never been
+    /// in effect, tries once more with their previous values.
     public TaskResult startOrFallBack(PostgresInstance instance, Start start)
             throws InterruptedException {
         awaitTrial();
         TaskResult first = start.attempt();
-        if (!(first instanceof TaskResult.Failed(String problem, _))
-                || memory.creation.isBootstrapping()) {
+        StartRecord.Fallback suspected = proposal(instance, first);
+        if (suspected == null) {
             return first;
         }
+        TaskResult second = start.attempt();
+        StartRecord.Fallback fallback = proposal(instance, second);
+        if (fallback == null || !fallback.repeats(suspected)) {
+            return second;
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Starting again with the previous values of {0}, because {1}",
+                ServerConfig.paths(fallback.settings()),
+                fallback.reason());
         StartRecord.Fallback before = gate.lastGood.fallback();
-        TaskResult result = first;
+        TaskResult result = second;
         try {
-            while (result instanceof TaskResult.Failed
-                    && gate.lastGood.fallBack(instance, problem)) {
-                result = start.attempt();
-            }
+            gate.lastGood.use(fallback);
+            result = start.attempt();
         } finally {
             if (result instanceof TaskResult.Failed) {
                 // The configuration is not the cause.
                 gate.lastGood.use(before);
             }
         }
-        return result instanceof TaskResult.Failed ? first : result;
+        return result instanceof TaskResult.Failed ? second : result;
+    }
+
+    private StartRecord.@Nullable Fallback proposal(PostgresInstance instance, TaskResult result)
+            throws InterruptedException {
+        return result instanceof TaskResult.Failed(String problem, _)
+                        && !StartErrors.of(problem).isEmpty()
+                        && !memory.creation.isBootstrapping()
+                ? gate.lastGood.proposal(instance, problem)
+                : null;
     }
 
     /// Called when a start has completed.
@@ -287,6 +305,11 @@ public final class Configuration implements AutoCloseable {
             return;
         }
         gate.trials.repeatIfDue();
+        if (!instance.settings.configDir.equals(instance.data.root())) {
+            // A new member gets its access rules from these copies, which must not undo a
+            // revocation.
+            Bootstrap.saveBackups(instance);
+        }
         if (memory.files.pendingRestart().isPending()) {
             recheckPending(instance);
         }
@@ -441,7 +464,7 @@ public final class Configuration implements AutoCloseable {
                                     RunningParameters.pending(instance, recovery),
                                     differing(instance, plan));
             memory.files.compared(pending);
-            gate.lastGood.adopt(instance, pending);
+            gate.lastGood.running(instance, pending);
             checkRestart(instance);
             boolean _ = rewrites.observed(FILES, null);
             return OrderResult.DONE;

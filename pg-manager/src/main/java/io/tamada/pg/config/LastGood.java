@@ -1,27 +1,15 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.pg.process.Command;
-import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the configuration that is installed and the one that last started, and falls back to
-/// the latter if a start fails.
+/// Remembers the configuration that is installed and the one that was last in effect, and restores
+/// [some parameters][Restorable] of the latter if they prevent a start.
 final class LastGood {
-
-    private static final System.Logger LOG = System.getLogger(LastGood.class.getName());
-
-    /// An earlier value could acknowledge a commit that no standby has.
-    private static final String NEVER_RESTORED = "synchronous_commit";
 
     /// @param accepted before the fallback was applied
     private record Installed(ServerConfig accepted, ServerConfig written) {}
@@ -33,21 +21,37 @@ final class LastGood {
     /// Its fallback is on disk only after the server has started with it.
     private volatile @Nullable StartRecord record;
 
-    private @Nullable StartRecord record(PostgresInstance instance) {
+    /// What a stored fallback holds back although it must not, as 0.2.0 did. The files still have
+    /// it.
+    private StartRecord.@Nullable Fallback lifted;
+
+    private @Nullable StartRecord record(PostgresInstance instance) throws InterruptedException {
         if (record == null) {
-            record = StartRecord.read(instance);
+            StartRecord stored = StartRecord.read(instance);
+            StartRecord.Fallback wide = stored == null ? null : stored.fallback();
+            if (stored != null && wide != null) {
+                Set<String> allowed = Restorable.among(wide.settings(), instance);
+                lifted = wide.only(name -> !allowed.contains(name));
+                stored = new StartRecord(stored.started(), wide.only(allowed::contains));
+            }
+            record = stored;
         }
         return record;
     }
 
     /// Returns what stays in force instead of a rejected change. Returns null if this member's
     /// server has never run, because the files are then those of `initdb` or of another member.
-    synchronized @Nullable ServerConfig inForce(PostgresInstance instance) {
+    synchronized @Nullable ServerConfig inForce(PostgresInstance instance)
+            throws InterruptedException {
         if (record(instance) == null && instance.postmaster.find() == null) {
             return null;
         }
         Installed now = installed;
-        return now != null ? now.written() : instance.files.readConfig();
+        if (now != null) {
+            return now.written();
+        }
+        ServerConfig files = instance.files.readConfig();
+        return lifted == null ? files : files.with(lifted.settings(), lifted.failed());
     }
 
     StartRecord.@Nullable Fallback fallback() {
@@ -56,7 +60,8 @@ final class LastGood {
     }
 
     /// Returns the configuration to write.
-    synchronized ServerConfig install(PostgresInstance instance, ServerConfig accepted) {
+    synchronized ServerConfig install(PostgresInstance instance, ServerConfig accepted)
+            throws InterruptedException {
         StartRecord now = record(instance);
         StartRecord.Fallback fallback = fallback();
         ServerConfig written = accepted;
@@ -84,14 +89,15 @@ final class LastGood {
         }
     }
 
-    /// Derives the record of a server that another agent has started.
-    synchronized void adopt(PostgresInstance instance, PendingRestart pending) {
+    /// Records what the running server has in effect, whoever has started it.
+    synchronized void running(PostgresInstance instance, PendingRestart pending) {
         Installed now = installed;
-        if (now != null && record(instance) == null) {
+        if (now != null) {
             Map<String, String> running = new HashMap<>();
             pending.reasons().forEach((name, change) -> running.put(name, change.oldValue()));
             running.keySet().removeAll(RecoverySettings.NAMES);
-            save(instance, new StartRecord(now.written().with(running), null));
+            running.keySet().removeAll(now.accepted().changesFrom(now.written()));
+            save(instance, new StartRecord(now.written().with(running), fallback()));
         }
     }
 
@@ -100,59 +106,25 @@ final class LastGood {
         next.write(instance);
     }
 
-    /// Restores more of the configuration that last started: first the parameters that only a start
-    /// applies, then all parameters, and only then the access rules.
-    ///
-    /// @return false if nothing is left to restore
-    boolean fallBack(PostgresInstance instance, String reason) throws InterruptedException {
+    /// Returns the fallback for the start that has just failed; null if it had no new value that
+    /// may be restored.
+    StartRecord.@Nullable Fallback proposal(PostgresInstance instance, String reason)
+            throws InterruptedException {
         Installed now = installed;
         StartRecord last = record;
-        if (now == null || last == null || restorable(now.written(), last).isEmpty()) {
-            return false;
+        if (now == null || last == null) {
+            return null;
         }
-        Set<String> untried = restorable(now.written(), last);
-        Set<String> reloadable = reloadable(instance);
-        List<Predicate<String>> stages =
-                List.of(
-                        name -> ServerConfig.isParameter(name) && !reloadable.contains(name),
-                        ServerConfig::isParameter,
-                        _ -> true);
-        Predicate<String> stage =
-                stages.stream().filter(s -> untried.stream().anyMatch(s)).findFirst().orElseThrow();
+        Set<String> untried = Restorable.among(now.written().changesFrom(last.started()), instance);
         Set<String> settings = now.accepted().changesFrom(now.written());
-        untried.stream().filter(stage).forEach(settings::add);
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "Starting again with the previous values of {0}, because {1}",
-                ServerConfig.paths(settings),
-                reason);
-        use(new StartRecord.Fallback(now.accepted(), settings, reason));
-        return true;
+        return settings.addAll(untried)
+                ? new StartRecord.Fallback(now.accepted(), settings, reason)
+                : null;
     }
 
     /// Replaces the fallback for the next start.
     synchronized void use(StartRecord.@Nullable Fallback fallback) {
         StartRecord now = record;
         record = now == null ? null : new StartRecord(now.started(), fallback);
-    }
-
-    private static Set<String> restorable(ServerConfig config, StartRecord last) {
-        Set<String> changes = new TreeSet<>(config.changesFrom(last.started()));
-        changes.remove(NEVER_RESTORED);
-        return changes;
-    }
-
-    /// The list lacks the parameters of libraries, and is empty if `postgres` cannot be run.
-    private static Set<String> reloadable(PostgresInstance instance) throws InterruptedException {
-        return instance.runner
-                .run(
-                        Command.of(instance.binaries.path("postgres"), "--describe-config"),
-                        Binaries.QUICK)
-                .out()
-                .lines()
-                .map(line -> line.split("\t", -1))
-                .filter(columns -> columns.length > 1 && !columns[1].equals("postmaster"))
-                .map(columns -> columns[0].toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
     }
 }

@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration on which this member's server last started, kept in the data directory.
+/// The configuration that was last in effect on this member's server, kept in the data directory.
 ///
 /// @param fallback null if it was the wanted configuration
 record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
@@ -27,6 +28,19 @@ record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     /// Settings that keep their previous values, because the server did not start with the new
     /// ones.
     record Fallback(ServerConfig failed, Set<String> settings, String reason) {
+
+        /// Returns the fallback for some of the settings; null if none is left.
+        @Nullable Fallback only(Predicate<String> kept) {
+            Set<String> rest = new TreeSet<>(settings);
+            rest.removeIf(kept.negate());
+            return rest.isEmpty() ? null : new Fallback(failed, rest, reason);
+        }
+
+        /// Whether the same configuration has failed with the same error.
+        boolean repeats(Fallback earlier) {
+            return failed.equals(earlier.failed)
+                    && StartErrors.of(reason).equals(StartErrors.of(earlier.reason));
+        }
 
         /// A fallback ends when one of its settings is changed again.
         boolean appliesTo(ServerConfig config) {

@@ -94,7 +94,7 @@ public final class ServerStart {
         }
         TaskResult result =
                 configuration.startOrFallBack(instance, () -> attempt(instance, mode, by, fence));
-        // After several attempts, the first failure is the one to report.
+        // A fallback that failed too has recorded its own error.
         return result instanceof TaskResult.Failed(String problem, boolean retry)
                 ? failed(problem, retry)
                 : result;
