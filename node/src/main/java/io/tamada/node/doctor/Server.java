@@ -2,11 +2,13 @@ package io.tamada.node.doctor;
 
 import io.tamada.dcs.UrlHost;
 import io.tamada.pg.process.PemSocketFactory;
+import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.process.UnixSocketFactory;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,7 @@ record Server(String host, int port) {
         login.setProperty("connectTimeout", TIMEOUT_SECONDS);
         login.setProperty("loginTimeout", TIMEOUT_SECONDS);
         login.setProperty("socketTimeout", TIMEOUT_SECONDS);
+        login.setProperty("options", SessionOptions.of(Duration.ZERO));
         login.setProperty("ApplicationName", "tamada doctor");
         return login;
     }

@@ -11,6 +11,7 @@ import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
+import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
@@ -219,7 +220,7 @@ public final class Rewind {
                         .with(login.environment())
                         .with("LANG", "C")
                         .with("LC_ALL", "C")
-                        .with("PGOPTIONS", "-c statement_timeout=0");
+                        .with("PGOPTIONS", SessionOptions.of(Duration.ZERO));
         // An interrupted rewind requires a new clone. So pg_rewind keeps running if the agent
         // exits, and the next agent waits for it.
         CommandResult result = instance.runner.runToCompletion(command);

@@ -26,9 +26,6 @@ public final class KeptSession implements AutoCloseable {
     /// timeout.
     private static final int NETWORK_TIMEOUT_MILLIS = 10_000;
 
-    private static final String NO_IDLE_TIMEOUT =
-            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
-
     public interface Opener {
         Connection open(Sql.Replication kind) throws SQLException;
     }
@@ -112,7 +109,7 @@ public final class KeptSession implements AutoCloseable {
             drop();
         }
         opened.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-        Sql.execute(opened, NO_IDLE_TIMEOUT);
+
         return work.run(opened);
     }
 

@@ -3,6 +3,7 @@ package io.tamada.pg.sql;
 import io.tamada.ha.model.Errors;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.process.PemSocketFactory;
+import io.tamada.pg.process.SessionOptions;
 import io.tamada.pg.process.UnixSocketFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -137,18 +138,33 @@ public final class Sql {
             case DATABASE -> p.setProperty("replication", "database");
         }
         if (target.replication() != Replication.PHYSICAL) {
-            p.setProperty(
-                    "options",
-                    "-c statement_timeout="
-                            + target.statementTimeout().toMillis()
-                            + " -c search_path=pg_catalog");
+            p.setProperty("options", SessionOptions.of(target.statementTimeout()));
         }
         PemSocketFactory.useFor(p);
         Connection connection = DRIVER.connect(url(target, p), p);
         if (connection == null) {
             throw new SQLException("invalid PostgreSQL address: " + target.address().urlForm());
         }
+        if (target.replication() != Replication.PHYSICAL) {
+            disableNewerTimeouts(connection);
+        }
         return connection;
+    }
+
+    /// Earlier versions would refuse these as connection options.
+    private static void disableNewerTimeouts(Connection connection) throws SQLException {
+        try {
+            int major = connection.getMetaData().getDatabaseMajorVersion();
+            if (major >= 14) {
+                execute(
+                        connection,
+                        "SET idle_session_timeout = 0"
+                                + (major >= 17 ? "; SET transaction_timeout = 0" : ""));
+            }
+        } catch (SQLException e) {
+            abort(connection);
+            throw e;
+        }
     }
 
     private static String url(Target target, Properties p) {

@@ -1,0 +1,23 @@
+package io.tamada.pg.process;
+
+import java.time.Duration;
+
+/// The settings on which the agent's sessions and tools depend. Connection options override the
+/// defaults of the server, the database and the role.
+public final class SessionOptions {
+
+    /// A standby refuses `serializable`.
+    private static final String COMMON =
+            " -c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off"
+                    + " -c role=none -c lock_timeout=0 -c idle_in_transaction_session_timeout=0 -c exit_on_error=off"
+                    + " -c standard_conforming_strings=on -c quote_all_identifiers=off -c bytea_output=hex -c search_path=pg_catalog";
+
+    private SessionOptions() {}
+
+    /// Returns the value for `PGOPTIONS` or the driver's `options`, for every PostgreSQL version.
+    ///
+    /// @param statementTimeout zero for none
+    public static String of(Duration statementTimeout) {
+        return "-c statement_timeout=" + statementTimeout.toMillis() + COMMON;
+    }
+}
