@@ -5,7 +5,6 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -228,7 +227,7 @@ public final class BaseBackup {
                             .with(login.environment())
                             .with("LC_ALL", "C")
                             .onErrorLine(new Meter(progress)::line);
-            return instance.runner.run(command, CommandRunner.UNLIMITED);
+            return instance.writers.run(command);
         }
     }
 

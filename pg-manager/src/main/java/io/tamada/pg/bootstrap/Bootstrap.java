@@ -14,7 +14,6 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.Callbacks;
-import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.server.ServerStart;
@@ -94,7 +93,6 @@ public final class Bootstrap {
             throws InterruptedException {
         memory.creation.fillBegins();
         try {
-            OrphanedProcesses.end(instance);
             Intent left = instance.intents.read();
             if (left != null && instance.data.hasData()) {
                 // The data may be complete, and there is no leader to copy it from again.
@@ -197,10 +195,7 @@ public final class Bootstrap {
         }
         // The method's own options are passed even with no_params.
         method.arguments().forEach((name, value) -> argv.add("--" + name + "=" + value));
-        CommandResult result =
-                instance.runner.run(
-                        Command.of(argv).onErrorLine(line -> progress.detail(line)),
-                        CommandRunner.UNLIMITED);
+        CommandResult result = instance.writers.run(Command.of(argv).onErrorLine(progress::detail));
         if (!result.succeeded()) {
             progress.state(PostgresState.CUSTOM_BOOTSTRAP_FAILED);
             return result.problem("bootstrap method " + method.name());

@@ -10,9 +10,7 @@ import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.rewind.LostTransactionReport;
-import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
 import io.tamada.pg.sql.ServerAddress;
@@ -82,7 +80,6 @@ public final class Cloning {
             throws InterruptedException {
         List<Path> kept;
         try {
-            OrphanedProcesses.end(instance);
             Intent intent = DataReplacement.of(instance, Intent.Kind.CLONE).intent();
             kept =
                     Leftovers.moveAside(
@@ -115,7 +112,6 @@ public final class Cloning {
             boolean baseBackupOnly,
             TaskProgress progress)
             throws InterruptedException {
-        OrphanedProcesses.end(instance);
         String obstacle = obstacle(instance);
         if (obstacle == null && instance.postmaster.find() != null) {
             obstacle =
@@ -333,11 +329,10 @@ public final class Cloning {
             argv.addAll(arguments(instance, method, address == null ? "" : login.conninfo()));
             progress.detail(method.name());
             CommandResult result =
-                    instance.runner.run(
+                    instance.writers.run(
                             Command.of(argv)
                                     .with(login.environment())
-                                    .onErrorLine(progress::detail),
-                            CommandRunner.UNLIMITED);
+                                    .onErrorLine(progress::detail));
             if (result.succeeded()) {
                 instance.data.finished();
             }

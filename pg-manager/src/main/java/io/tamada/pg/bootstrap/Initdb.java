@@ -4,7 +4,6 @@ import io.tamada.pg.Credentials;
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.PgVersion;
@@ -54,7 +53,7 @@ final class Initdb {
                 argv.addAll(authentication(instance));
                 argv.add("--pwfile=" + password);
             }
-            CommandResult result = instance.runner.run(Command.of(argv), CommandRunner.UNLIMITED);
+            CommandResult result = instance.writers.run(Command.of(argv));
             return result.succeeded() ? null : result.problem("initdb");
         } finally {
             if (password != null) {

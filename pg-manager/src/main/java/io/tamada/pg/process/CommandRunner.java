@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs child processes, each with a timeout and bounded output. Cancelling a command leaves no
@@ -37,24 +39,36 @@ public final class CommandRunner {
     /// @throws InterruptedException if interrupted; the command and its descendants have then been
     ///   terminated
     public CommandResult run(Command command, Duration atMost) throws InterruptedException {
-        return run(command, atMost, true);
+        return run(List.of(), command, atMost, true, _ -> {});
     }
 
-    /// Runs a command that must not be aborted, and waits for it to exit.
-    ///
-    /// @throws InterruptedException if interrupted; the command keeps running
-    public CommandResult runToCompletion(Command command) throws InterruptedException {
-        return run(command, UNLIMITED, false);
+    /// Waits for a process that is not a child, and lists it as [running][#running] meanwhile.
+    void await(OsProcess process, String name) throws InterruptedException {
+        running.put(process, name);
+        try {
+            boolean _ = process.awaitExit(UNLIMITED);
+        } finally {
+            running.remove(process);
+        }
     }
 
-    private CommandResult run(Command command, Duration atMost, boolean endsWithUs)
+    /// @param wrapper a program that replaces itself with the command; empty for none
+    /// @param endsWithUs whether an interrupt terminates the command
+    /// @param onStart receives the PID
+    CommandResult run(
+            List<String> wrapper,
+            Command command,
+            Duration atMost,
+            boolean endsWithUs,
+            LongConsumer onStart)
             throws InterruptedException {
         Process process;
         try {
-            process = start(command);
+            process = start(wrapper, command);
         } catch (IOException e) {
             return new CommandResult(CommandResult.NOT_STARTED, "", Errors.text(e));
         }
+        onStart.accept(process.pid());
         OsProcess started = OsProcess.of(process.pid());
         if (started != null) {
             running.put(started, command.program());
@@ -80,8 +94,10 @@ public final class CommandRunner {
         }
     }
 
-    private static Process start(Command command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command.argv());
+    private static Process start(List<String> wrapper, Command command) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        Stream.concat(wrapper.stream(), command.argv().stream()).toList());
         filter(builder.environment());
         builder.environment().putAll(command.environment());
         if (command.directory() != null) {

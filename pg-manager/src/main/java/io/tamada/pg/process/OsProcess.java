@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -151,14 +152,7 @@ public record OsProcess(long pid, long startTicks) {
 
     /// Returns the live child processes.
     public List<OsProcess> children() {
-        List<OsProcess> result = new ArrayList<>();
-        for (long candidate : allPids()) {
-            Stat stat = Stat.read(candidate);
-            if (stat != null && stat.parent() == pid && !stat.dead()) {
-                result.add(new OsProcess(candidate, stat.startTicks()));
-            }
-        }
-        return result;
+        return all(stat -> stat.parent() == pid);
     }
 
     /// Like [#children] for a single-threaded process, but without a scan of all processes. The
@@ -181,10 +175,25 @@ public record OsProcess(long pid, long startTicks) {
 
     /// Returns the visible live processes that were started as one of these executables.
     public static List<OsProcess> named(Collection<String> programs) {
+        return all(stat -> stat.isOneOf(programs));
+    }
+
+    static List<OsProcess> inSession(long session) {
+        return all(stat -> stat.session() == session);
+    }
+
+    /// Returns this user's live processes that were started with `NAME=value`.
+    static List<OsProcess> withVariable(String assignment) {
+        return all(_ -> true).stream()
+                .filter(process -> process.words("environ").contains(assignment))
+                .toList();
+    }
+
+    private static List<OsProcess> all(Predicate<Stat> wanted) {
         List<OsProcess> result = new ArrayList<>();
         for (long candidate : allPids()) {
             Stat stat = Stat.read(candidate);
-            if (stat != null && !stat.dead() && stat.isOneOf(programs)) {
+            if (stat != null && !stat.dead() && wanted.test(stat)) {
                 result.add(new OsProcess(candidate, stat.startTicks()));
             }
         }
@@ -220,8 +229,12 @@ public record OsProcess(long pid, long startTicks) {
     }
 
     List<String> arguments() {
+        return words("cmdline");
+    }
+
+    private List<String> words(String name) {
         try {
-            Path file = entry("cmdline");
+            Path file = entry(name);
             return List.of(
                     new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\0", -1));
         } catch (IOException | SecurityException e) {
@@ -274,6 +287,7 @@ public record OsProcess(long pid, long startTicks) {
             boolean sleeping,
             boolean forked,
             long parent,
+            long session,
             long startTicks) {
 
         private static final long KILLED = 1L << 8;
@@ -312,6 +326,7 @@ public record OsProcess(long pid, long startTicks) {
                         rest[0].equals("S"),
                         (Long.parseLong(rest[6]) & FORKED) != 0,
                         Long.parseLong(rest[1]),
+                        Long.parseLong(rest[3]),
                         Long.parseLong(rest[19]));
             } catch (IOException | RuntimeException e) {
                 return null;

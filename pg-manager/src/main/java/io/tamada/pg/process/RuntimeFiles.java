@@ -32,6 +32,11 @@ public final class RuntimeFiles {
         return Path.of(lease(dataDirectory) + ".server");
     }
 
+    /// Returns the record of [DataWriters].
+    static Path writer(Path directory) {
+        return Path.of(lease(directory) + ".writer");
+    }
+
     /// Whether this is a regular file of this user. Other users must not decide what is killed.
     public static boolean isOwn(Path file) throws IOException {
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)

@@ -3,7 +3,6 @@ package io.tamada.pg.rewind;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.OrphanedProcesses;
@@ -59,11 +58,10 @@ public final class CrashRecovery {
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));
             CommandResult result =
-                    instance.runner.run(
+                    instance.writers.run(
                             Command.of(argv)
                                     .in(instance.data.root())
-                                    .with(instance.postmaster.ignoringStalePid()),
-                            CommandRunner.UNLIMITED);
+                                    .with(instance.postmaster.ignoringStalePid()));
             memory.run.forgetUp();
             return result.succeeded()
                     ? TaskResult.success()

@@ -223,7 +223,7 @@ public final class Rewind {
                         .with("PGOPTIONS", SessionOptions.of(Duration.ZERO));
         // An interrupted rewind requires a new clone. So pg_rewind keeps running if the agent
         // exits, and the next agent waits for it.
-        CommandResult result = instance.runner.runToCompletion(command);
+        CommandResult result = instance.writers.runToCompletion(command);
         Set<String> fetched = new HashSet<>();
         while (!result.succeeded()
                 && !restoresItself
@@ -233,7 +233,7 @@ public final class Rewind {
             if (!m.find() || !fetched.add(m.group(1)) || !archive.restore(restore, m.group(1))) {
                 break;
             }
-            result = instance.runner.runToCompletion(command);
+            result = instance.writers.runToCompletion(command);
         }
         LOG.log(System.Logger.Level.INFO, "pg_rewind: {0}", (result.out() + result.err()).strip());
         return result;

@@ -2,12 +2,10 @@ package io.tamada.pg.server;
 
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.storage.ControlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -105,7 +103,8 @@ public final class ArchiveCommands {
     /// The result omits the command's output, because it is published and must contain no secrets.
     private @Nullable String archive(String command, String wal)
             throws IOException, InterruptedException {
-        CommandResult result = execute(command, wal, instance.settings.startTimeout);
+        CommandResult result =
+                instance.runner.run(shell(command, wal), instance.settings.startTimeout);
         if (!result.succeeded()) {
             return new CommandResult(result.exitCode(), "", "")
                     .problem("archive_command for " + wal);
@@ -120,14 +119,12 @@ public final class ArchiveCommands {
     }
 
     public boolean restore(String command, String wal) throws InterruptedException {
-        return execute(command, wal, CommandRunner.UNLIMITED).succeeded();
+        return instance.writers.run(shell(command, wal)).succeeded();
     }
 
-    private CommandResult execute(String command, String wal, Duration timeout)
-            throws InterruptedException {
+    private Command shell(String command, String wal) {
         String line = fill(command, wal, instance.data.walDirectory().resolve(wal).toString());
-        return instance.runner.run(
-                Command.of("/bin/sh", "-c", line).in(instance.data.root()), timeout);
+        return Command.of("/bin/sh", "-c", line).in(instance.data.root());
     }
 
     /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.

@@ -7,33 +7,30 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds `pg_basebackup` and `pg_rewind` processes that outlived their agent. They keep writing, so
-/// no other operation may start on the same data.
+/// Finds the programs that outlived their agent. They keep writing, so no other operation may start
+/// on the same data.
 public final class OrphanedProcesses {
 
     private OrphanedProcesses() {}
 
     /// Returns a message that names such a process; null if there is none.
     public static @Nullable String on(PostgresInstance instance) {
-        List<OsProcess> found = find(instance);
-        return found.isEmpty()
-                ? null
-                : "an earlier pg_basebackup or pg_rewind is still writing to "
-                        + instance.data.root()
-                        + " (PID "
-                        + found.getFirst().pid()
-                        + "): waiting for it to exit";
+        List<OsProcess> found = unrecorded(instance);
+        found.addAll(instance.writers.alive());
+        return found.isEmpty() ? null : instance.writers.stillWriting(found.getFirst());
     }
 
     /// Kills these processes. Use only when the data will be replaced anyway.
-    public static void end(PostgresInstance instance) throws InterruptedException {
-        for (OsProcess process : find(instance)) {
+    static void end(PostgresInstance instance) throws InterruptedException {
+        boolean _ = instance.writers.kill();
+        for (OsProcess process : unrecorded(instance)) {
             process.signal(Signal.KILL);
             boolean _ = process.awaitExit(Binaries.QUICK);
         }
     }
 
-    private static List<OsProcess> find(PostgresInstance instance) {
+    /// Patroni and earlier releases leave no record, so only these two can be found.
+    private static List<OsProcess> unrecorded(PostgresInstance instance) {
         Path root = instance.data.root();
         List<OsProcess> found = new ArrayList<>();
         for (String program : List.of("pg_rewind", "pg_basebackup")) {

@@ -7,6 +7,7 @@ import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.ServerAddress;
@@ -32,6 +33,7 @@ public final class PostgresInstance {
     public final ServerSettings settings;
     public final DataDirectory data;
     public final CommandRunner runner;
+    public final DataWriters writers;
     public final Binaries binaries;
     public final ControlFile control;
     public final Postmaster postmaster;
@@ -59,6 +61,7 @@ public final class PostgresInstance {
         this.sql = sql;
         this.settings = settings;
         this.runner = runner;
+        writers = new DataWriters(settings.dataDir, runner);
         data = new DataDirectory(settings.dataDir);
         binaries = new Binaries(settings);
 

@@ -69,6 +69,7 @@ public final class ServerStart {
         if (left != null) {
             return failed(left, true);
         }
+        instance.writers.forget();
         String obstacle = instance.obstacle();
         if (obstacle == null) {
             obstacle = instance.unwritable();

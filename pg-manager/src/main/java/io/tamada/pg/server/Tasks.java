@@ -75,6 +75,10 @@ public final class Tasks {
                 return new TaskResult.Failed(fault, true);
             }
         }
+        String obstacle = obstacle(instance, task);
+        if (obstacle != null) {
+            return new TaskResult.Failed(obstacle, true);
+        }
         return switch (task) {
             case PostgresTask.Initialize() -> bootstrap.initialize(instance, progress, fence);
             case PostgresTask.FinishBootstrap() -> bootstrap.finish(instance, progress);
@@ -119,6 +123,22 @@ public final class Tasks {
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
                     reinitialize(instance, source, baseBackupOnly, progress);
         };
+    }
+
+    /// Makes way for a task that replaces the data. The others wait for an orphaned program
+    /// instead.
+    ///
+    /// @return why the task must not begin; null if it may
+    private @Nullable String obstacle(PostgresInstance instance, PostgresTask task)
+            throws InterruptedException {
+        if (task instanceof PostgresTask.Initialize
+                || task instanceof PostgresTask.DiscardBootstrap
+                || task instanceof PostgresTask.Clone
+                || task instanceof PostgresTask.Reinitialize) {
+            OrphanedProcesses.end(instance);
+            return OrphanedProcesses.on(instance);
+        }
+        return null;
     }
 
     private static @Nullable Problem rewindAlarm(PostgresInstance instance, TaskResult result) {

@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.process.DataWriters;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.ServerIdentity;
 import io.tamada.pg.process.Signal;
@@ -19,7 +20,7 @@ import java.util.Map;
 /// The programs of one PostgreSQL version.
 record Installation(Path binDir) {
 
-    /// Programs that outlive a killed agent, and keep changing files.
+    /// Programs that outlive a killed agent, and keep changing files. 0.2.0 did not record them.
     private static final List<String> WORKERS =
             List.of(
                     "pg_upgrade",
@@ -52,8 +53,12 @@ record Installation(Path binDir) {
         return version.number() / 10_000;
     }
 
+    /// A command that has a working directory writes below it.
     static CommandResult attempt(Command command) throws InterruptedException {
-        return RUNNER.run(command, CommandRunner.UNLIMITED);
+        Path directory = command.directory();
+        return directory == null
+                ? RUNNER.run(command, CommandRunner.UNLIMITED)
+                : new DataWriters(directory, RUNNER).run(command);
     }
 
     /// Returns the output of a command that must succeed.
@@ -78,6 +83,10 @@ record Installation(Path binDir) {
         killIn(toolDirectory, WORKERS);
         for (Path data : dataDirectories) {
             killIn(data, ServerIdentity.PROGRAMS);
+        }
+        if (!new DataWriters(toolDirectory, RUNNER).kill()) {
+            throw new IOException(
+                    "a process that was started in " + toolDirectory + " cannot be killed");
         }
     }
 

@@ -1,0 +1,143 @@
+package io.tamada.pg.process;
+
+import io.tamada.pg.storage.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+/// Runs the programs that write to a directory, one at a time. Each is recorded before it starts,
+/// so that the next agent finds it and its descendants, whatever their names.
+public final class DataWriters {
+
+    private static final System.Logger LOG = System.getLogger(DataWriters.class.getName());
+
+    private static final Duration KILL_WAIT = Duration.ofSeconds(10);
+    private static final int KILL_ROUNDS_MAX = 100;
+
+    private static final List<String> SETSID =
+            Stream.of(System.getenv().getOrDefault("PATH", "").concat(":/usr/bin:/bin").split(":"))
+                    .map(directory -> Path.of(directory, "setsid"))
+                    .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+                    .map(Path::toString)
+                    .limit(1)
+                    .toList();
+
+    private final Path directory;
+    private final Path file;
+    private final CommandRunner runner;
+
+    public DataWriters(Path directory, CommandRunner runner) {
+        this.directory = directory.normalize();
+        this.file = RuntimeFiles.writer(this.directory);
+        this.runner = runner;
+    }
+
+    /// Runs a program until it and its background processes have exited. If it fails or is
+    /// cancelled, all its descendants are killed. If it succeeds, the daemons that it has started
+    /// are left alone.
+    public CommandResult run(Command command) throws InterruptedException {
+        try {
+            return run(command, true);
+        } catch (InterruptedException e) {
+            boolean _ = kill();
+            throw e;
+        }
+    }
+
+    /// The same for a program that must not be aborted: it keeps running after an interrupt.
+    public CommandResult runToCompletion(Command command) throws InterruptedException {
+        return run(command, false);
+    }
+
+    private CommandResult run(Command command, boolean endsWithUs) throws InterruptedException {
+        List<OsProcess> earlier = alive();
+        if (!earlier.isEmpty()) {
+            return new CommandResult(
+                    CommandResult.NOT_STARTED, "", stillWriting(earlier.getFirst()));
+        }
+        ProcessFamily unborn = record(ProcessFamily.create());
+        AtomicReference<ProcessFamily> family = new AtomicReference<>(unborn);
+        CommandResult result =
+                runner.run(
+                        SETSID,
+                        command.with(ProcessFamily.VARIABLE, unborn.token()),
+                        CommandRunner.UNLIMITED,
+                        endsWithUs,
+                        pid -> family.set(record(unborn.ledBy(pid))));
+        if (!result.succeeded()) {
+            boolean _ = kill();
+            return result;
+        }
+        for (List<OsProcess> left = family.get().inSession();
+                !left.isEmpty();
+                left = family.get().inSession()) {
+            runner.await(left.getFirst(), "a background process of " + command.program());
+        }
+        forget();
+        return result;
+    }
+
+    /// Returns the processes that are left of the last program.
+    public List<OsProcess> alive() {
+        try {
+            return RuntimeFiles.isOwn(file)
+                    ? ProcessFamily.parse(Files.readString(file)).members()
+                    : List.of();
+        } catch (IOException | NumberFormatException e) {
+            return List.of();
+        }
+    }
+
+    /// Returns the message for a process that must be waited for.
+    public String stillWriting(OsProcess process) {
+        return "an earlier program is still writing to %s (PID %s): waiting for it to exit"
+                .formatted(directory, process.pid());
+    }
+
+    /// Kills what is left of the last program. Searches again after each round, because a process
+    /// may fork before it is killed.
+    ///
+    /// @return false if a process has survived, such as one that `sudo` has started
+    public boolean kill() throws InterruptedException {
+        for (int round = 0; round < KILL_ROUNDS_MAX; round++) {
+            List<OsProcess> left = alive();
+            if (left.isEmpty()) {
+                forget();
+                return true;
+            }
+            left.forEach(process -> process.signal(Signal.KILL));
+            for (OsProcess process : left) {
+                if (!process.awaitExit(KILL_WAIT)) {
+                    return false;
+                }
+            }
+        }
+        return false;
+    }
+
+    private ProcessFamily record(ProcessFamily family) {
+        try {
+            AtomicFile.write(file, family.text(), AtomicFile.OWNER_ONLY);
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not record the program that writes to {0}; end it manually if this agent is killed: {1}",
+                    directory,
+                    e.toString());
+        }
+        return family;
+    }
+
+    /// Deletes the record, once no process is left.
+    public void forget() {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "Could not delete {0}: {1}", file, e.toString());
+        }
+    }
+}

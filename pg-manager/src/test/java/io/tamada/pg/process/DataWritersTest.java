@@ -1,0 +1,92 @@
+package io.tamada.pg.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.testkit.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DataWritersTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String WORKER =
+            "/bin/sh -c 'echo $$ >new; mv new pid; while [ -e pid ]; do sleep 0.05; done' >/dev/null 2>&1 & ";
+    private static final String STARTED = "until [ -e pid ]; do sleep 0.01; done; ";
+
+    @TempDir private Path folder;
+    private final CommandRunner runner = new CommandRunner();
+
+    private DataWriters agent() {
+        return new DataWriters(folder, runner);
+    }
+
+    private Command script(String text) {
+        return Command.of("/bin/sh", "-c", text).in(folder);
+    }
+
+    private long worker() throws IOException {
+        Eventually.await("the worker", TIMEOUT, () -> Files.exists(folder.resolve("pid")));
+        return Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        assertThat(agent().kill()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(%s)", "(env -i %s)", "(setsid %s)", "setsid env -i %s true"})
+    void theNextAgentFindsAndKillsEveryDescendant(String form) throws Exception {
+        Thread first =
+                Thread.startVirtualThread(
+                        new FutureTask<>(() ->
+                                agent().runToCompletion(
+                                                script(form.formatted(WORKER) + "; sleep 200"))));
+        long worker = worker();
+        Eventually.await("the record", TIMEOUT, () -> !runner.running().isEmpty());
+        first.interrupt();
+        first.join();
+
+        assertThat(agent().alive()).extracting(OsProcess::pid).contains(worker);
+        assertThat(agent().run(script("touch second")).err()).contains("still writing");
+        assertThat(folder.resolve("second")).doesNotExist();
+        assertThat(new DataWriters(folder.resolve("other"), runner).alive()).isEmpty();
+        assertThat(agent().kill()).isTrue();
+        assertThat(OsProcess.of(worker)).isNull();
+    }
+
+    @Test
+    void aProgramThatFailsLeavesNothingRunning() throws Exception {
+        assertThat(agent().run(script(WORKER + STARTED + "exit 3")).exitCode()).isEqualTo(3);
+        assertThat(OsProcess.of(worker())).isNull();
+    }
+
+    @Test
+    void backgroundWorkIsWaitedFor() throws Exception {
+        FutureTask<CommandResult> task =
+                new FutureTask<>(() -> agent().run(script(WORKER + STARTED)));
+        Thread.startVirtualThread(task);
+        Eventually.await(
+                "the wait",
+                TIMEOUT,
+                () -> runner.running().containsValue("a background process of sh"));
+        assertThat(task).isNotDone();
+        Files.delete(folder.resolve("pid"));
+        assertThat(task.get().succeeded()).isTrue();
+    }
+
+    @Test
+    void theDaemonOfAProgramThatSucceededIsLeftAlone() throws Exception {
+        assertThat(agent().run(script("setsid " + WORKER + STARTED)).succeeded()).isTrue();
+        assertThat(agent().kill()).isTrue();
+        assertThat(OsProcess.of(worker())).isNotNull();
+    }
+}
