@@ -11,6 +11,9 @@ module io.tamada.dcs {
     exports io.tamada.dcs;
     exports io.tamada.dcs.health;
     exports io.tamada.dcs.tls;
+    exports io.tamada.dcs.peer to
+            io.tamada.client,
+            io.tamada.rest;
     exports io.tamada.dcs.upgrade to
             io.tamada.client,
             io.tamada.node,

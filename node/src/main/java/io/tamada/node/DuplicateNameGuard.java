@@ -56,6 +56,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     private final DistributedConfigStore store;
     private final PeerClient peers;
     private final MemberRelay relay;
+    private final String scope;
     private final MemberName name;
     private final RestSettings own;
     private final Set<String> location;
@@ -81,6 +82,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
             DistributedConfigStore store,
             PeerClient peers,
             MemberRelay relay,
+            String scope,
             MemberName name,
             RestSettings own,
             Set<String> location,
@@ -88,6 +90,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
         this.store = store;
         this.peers = peers;
         this.relay = relay;
+        this.scope = scope;
         this.name = name;
         this.own = own;
         this.location = Set.copyOf(location);
@@ -111,6 +114,8 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     private ReadResult checked(ReadResult result, Deadline by) throws InterruptedException {
         if (result instanceof ReadResult.Seen(ClusterView view)) {
+            // The engine has not seen this state yet, and does not run during a major upgrade.
+            peers.expectCluster(scope, view);
             check(view.member(name), by);
         }
         return state == NameState.DUPLICATE ? new ReadResult.Unknown(TAKEN) : result;

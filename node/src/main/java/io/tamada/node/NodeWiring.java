@@ -126,6 +126,7 @@ final class NodeWiring {
                                 store(local, settings, local.name(), local.citusGroup()),
                                 peers,
                                 peers,
+                                local.scope(),
                                 local.name(),
                                 restSettings,
                                 postgres.location(),

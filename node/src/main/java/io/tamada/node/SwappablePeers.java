@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -9,6 +10,7 @@ import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A peer client whose delegate a reload can replace, because the engine keeps the client that it
@@ -17,6 +19,7 @@ final class SwappablePeers implements PeerClient, MemberRelay {
 
     private volatile HttpPeerClient client;
     private @Nullable HttpPeerClient previous;
+    private Consumer<PeerClient> expectation = _ -> {};
 
     SwappablePeers(HttpPeerClient first) {
         client = first;
@@ -27,6 +30,7 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     synchronized void use(HttpPeerClient next) {
         closePrevious();
         previous = client;
+        expectation.accept(next);
         client = next;
     }
 
@@ -62,6 +66,12 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     @Override
     public void keepWarm(Collection<Peer> peers) {
         client.keepWarm(peers);
+    }
+
+    @Override
+    public synchronized void expectCluster(String scope, ClusterView view) {
+        expectation = next -> next.expectCluster(scope, view);
+        expectation.accept(client);
     }
 
     @Override

@@ -61,6 +61,7 @@ class DuplicateNameGuardTest {
                 connect(),
                 new OneAnswers(answeringAt),
                 (_, _, _, _, _) -> status,
+                "demo",
                 NAME,
                 own,
                 Set.of("here"),

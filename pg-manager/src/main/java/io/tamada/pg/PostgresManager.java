@@ -11,6 +11,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
@@ -23,6 +24,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.bootstrap.TemporaryLogin;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.RecoverySettings;
@@ -111,6 +113,7 @@ public final class PostgresManager implements PostgresControl {
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
+    private volatile @Nullable SystemId systemId;
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -414,6 +417,11 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
+    public void expectSystemId(@Nullable SystemId cluster) {
+        systemId = cluster;
+    }
+
+    @Override
     public @Nullable TimelineOrigin timelineOrigin() {
         return origin.current();
     }
@@ -488,7 +496,11 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 origin.flush(now);
             }
-            TaskResult result = tasks.run(now, task, progress);
+            String stranger = SourceCheck.stranger(now, task, systemId);
+            TaskResult result =
+                    stranger == null
+                            ? tasks.run(now, task, progress)
+                            : new TaskResult.Failed(stranger, true);
             if (task instanceof PostgresTask.CopyLogicalSlots) {
                 slots.copyEnded(result);
             }

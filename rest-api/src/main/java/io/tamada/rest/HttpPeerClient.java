@@ -2,6 +2,9 @@ package io.tamada.rest;
 
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.peer.MemberIdentity;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -27,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,11 +55,15 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// Shorter than the 30 s after which the client and the REST server close an idle connection.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
+    /// The responses that decide something, and do not say whose they are.
+    private static final Set<String> ANONYMOUS = Set.of("/failsafe", "/liveness");
+
     private final TimeSource time;
     private final AtomicLong nextWarmingNanos;
     private final HttpLine client;
     private final ExecutorService threads;
     private final @Nullable String authorization;
+    private volatile MemberIdentity cluster = MemberIdentity.UNKNOWN;
 
     /// Creates a client.
     ///
@@ -74,6 +82,11 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
         authorization = credentials == null ? null : credentials.header();
+    }
+
+    @Override
+    public void expectCluster(String scope, ClusterView view) {
+        cluster = MemberIdentity.ofCluster(scope, view);
     }
 
     @Override
@@ -254,7 +267,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                     sent.put(
                             peer.name(),
                             found.thenCompose(url ->
-                                    send(
+                                    sendTo(
+                                            peer.name(),
                                             request.apply(new Peer(peer.name(), url.toString())),
                                             by,
                                             retry,
@@ -270,6 +284,60 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             return result;
         } finally {
             exchanges.forEach(exchange -> exchange.cancel(true));
+        }
+    }
+
+    /// Fails with [Misdirected] if someone else has the member's address.
+    private CompletableFuture<HttpResponse<String>> sendTo(
+            MemberName member,
+            HttpRequest.Builder request,
+            Deadline by,
+            Retry retry,
+            Queue<CompletableFuture<?>> exchanges) {
+        if (cluster.equals(MemberIdentity.UNKNOWN)) {
+            return send(request, by, retry, exchanges);
+        }
+        // Each Citus group has a system identifier of its own.
+        boolean otherGroup = request.build().uri().getPath().equals("/citus");
+        MemberIdentity wanted = (otherGroup ? cluster.withAnyData() : cluster).named(member);
+        return send(request.header(MemberIdentity.HEADER, wanted.header()), by, retry, exchanges)
+                .thenCompose(response ->
+                        responder(response, by, exchanges)
+                                .thenApply(found -> {
+                                    if (response.statusCode() == MemberIdentity.MISDIRECTED
+                                            || found.contradicts(wanted)) {
+                                        throw new Misdirected(wanted);
+                                    }
+                                    return response;
+                                }));
+    }
+
+    /// Patroni and earlier releases ignore the recipient, so they are asked who they are.
+    private CompletableFuture<MemberIdentity> responder(
+            HttpResponse<String> response, Deadline by, Queue<CompletableFuture<?>> exchanges) {
+        MemberIdentity stated = MemberIdentity.ofStatus(response.body());
+        if (!stated.equals(MemberIdentity.UNKNOWN)
+                || response.headers().firstValue(MemberIdentity.HEADER).isPresent()
+                || !ANONYMOUS.contains(response.uri().getPath())) {
+            return CompletableFuture.completedFuture(stated);
+        }
+        // Patroni queries its server for this, and a hung one must not cost the primary a consent.
+        return send(
+                        builder(response.uri().toString(), "/patroni").GET(),
+                        by,
+                        Retry.NEVER,
+                        exchanges)
+                .thenApply(status -> MemberIdentity.ofStatus(status.body()))
+                .exceptionally(_ -> MemberIdentity.UNKNOWN)
+                .completeOnTimeout(
+                        MemberIdentity.UNKNOWN, by.remaining().toNanos() / 2, TimeUnit.NANOSECONDS);
+    }
+
+    private static final class Misdirected extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Misdirected(MemberIdentity wanted) {
+            super(wanted.misdirected());
         }
     }
 
@@ -315,6 +383,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return failure.apply(
                     switch (cause) {
+                        case Misdirected _ -> Errors.text(cause);
                         case ConnectException _
                                 when cause.getCause() instanceof UnresolvedAddressException ->
                                 "unknown host";

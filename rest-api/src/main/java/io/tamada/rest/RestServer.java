@@ -1,6 +1,8 @@
 package io.tamada.rest;
 
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.rest.auth.AuthRateLimiter;
@@ -153,7 +155,28 @@ public final class RestServer implements AutoCloseable {
         return transport.address();
     }
 
+    /// A request for another member is refused before its password counts as a failed login.
     private Response answer(Request request, Authorization by) {
+        String recipient = request.recipient();
+        if (recipient == null) {
+            return routed(request, by);
+        }
+        HaStatus status = node.status();
+        MemberIdentity me =
+                MemberIdentity.ofCluster(status.scope(), status.view())
+                        .named(status.member().name());
+        Response response =
+                me.contradicts(MemberIdentity.ofHeader(recipient))
+                        ? probed(
+                                request,
+                                Response.text(
+                                        MemberIdentity.MISDIRECTED,
+                                        "The request is for another member or cluster"))
+                        : routed(request, by);
+        return response.with(MemberIdentity.HEADER, "checked");
+    }
+
+    private Response routed(Request request, Authorization by) {
         try {
             return switch (routes.match(request.method(), request.path())) {
                 case Routes.Match.Health(HealthCheck check) ->

@@ -20,6 +20,10 @@ public record ClusterAccess(
     /// As long as the members wait for each other in an election.
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
+    public ClusterAccess {
+        api = api.within(dcs);
+    }
+
     /// @throws InvalidRequest when there is no such member
     public MemberStatus member(String name) {
         List<MemberStatus> all = dcs.read().members();

@@ -2,6 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.dcs.AccessDenial;
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
@@ -12,7 +13,9 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -22,6 +25,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Access to one cluster in the DCS. With Citus, calls address the requested group, or by default
@@ -45,6 +51,7 @@ public final class ClusterDcs implements AutoCloseable {
     private final DcsProviders providers;
     private final TimeSource time;
     private final Map<Integer, DistributedConfigStore> stores = new LinkedHashMap<>();
+    private final Map<Integer, ClusterView> lastRead = new ConcurrentHashMap<>();
     private boolean closed;
 
     public ClusterDcs(
@@ -117,13 +124,29 @@ public final class ClusterDcs implements AutoCloseable {
     private GroupView read(@Nullable Integer number) {
         try {
             return switch (store(number).read(deadline())) {
-                case ReadResult.Seen(var view) -> GroupView.of(number, view);
+                case ReadResult.Seen(var view) -> {
+                    lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
+                    yield GroupView.of(number, view);
+                }
                 case ReadResult.Unknown(String problem) -> throw unreadable(store(number), problem);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException.Interrupted(e);
         }
+    }
+
+    /// Returns who must answer at a member's address, as of the last read of its group.
+    MemberIdentity identity(MemberStatus member) {
+        ClusterView own =
+                lastRead.values().stream()
+                        .filter(view ->
+                                Stream.ofNullable(view.member(member.name()))
+                                        .anyMatch(known ->
+                                                Objects.equals(known.apiUrl(), member.apiUrl())))
+                        .findFirst()
+                        .orElse(null);
+        return MemberIdentity.ofCluster(name, own).named(member.name());
     }
 
     private ClientException unreadable(DistributedConfigStore store, String problem) {

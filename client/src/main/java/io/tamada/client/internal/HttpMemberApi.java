@@ -4,6 +4,7 @@ import io.tamada.client.ProgressListener;
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.UrlHost;
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -53,6 +54,34 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             @Nullable String path,
             @Nullable Object body,
             Duration timeout) {
+        return call(MemberIdentity.UNKNOWN, member, method, path, body, timeout);
+    }
+
+    @Override
+    public MemberApi within(ClusterDcs cluster) {
+        return (member, method, path, body, timeout) -> {
+            MemberIdentity wanted = cluster.identity(member);
+            RestReply reply = call(wanted, member, method, path, body, timeout);
+            return isFromAnother(reply, wanted)
+                    ? new RestReply.Unreachable(wanted.misdirected())
+                    : reply;
+        };
+    }
+
+    /// The right member may have the wrong data, which an operator must be able to replace.
+    private static boolean isFromAnother(RestReply reply, MemberIdentity wanted) {
+        return reply instanceof RestReply.Answered(int status, String body)
+                && (status == MemberIdentity.MISDIRECTED
+                        || MemberIdentity.ofStatus(body).contradicts(wanted.withAnyData()));
+    }
+
+    private RestReply call(
+            MemberIdentity recipient,
+            MemberStatus member,
+            String method,
+            @Nullable String path,
+            @Nullable Object body,
+            Duration timeout) {
         String url = member.apiUrl();
         if (url == null) {
             return new RestReply.Unreachable(
@@ -61,7 +90,12 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         HttpRequest request;
         try {
             request =
-                    request(UrlHost.askable(URI.create(url), CONNECT_TIMEOUT), method, path, body);
+                    request(
+                            recipient,
+                            UrlHost.askable(URI.create(url), CONNECT_TIMEOUT),
+                            method,
+                            path,
+                            body);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new RestReply.Unreachable(
@@ -111,10 +145,15 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     }
 
     private HttpRequest request(
-            URI base, String method, @Nullable String path, @Nullable Object body) {
+            MemberIdentity recipient,
+            URI base,
+            String method,
+            @Nullable String path,
+            @Nullable Object body) {
         HttpRequest.Builder builder =
                 HttpRequest.newBuilder(path == null ? base : base.resolve("/" + path))
                         .header("User-Agent", "tamadactl")
+                        .header(MemberIdentity.HEADER, recipient.header())
                         .method(
                                 method,
                                 body == null

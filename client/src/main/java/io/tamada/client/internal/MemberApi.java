@@ -18,6 +18,11 @@ public interface MemberApi {
             @Nullable Object body,
             Duration timeout);
 
+    /// Returns an API that treats a member as unreachable if another has taken its address.
+    default MemberApi within(ClusterDcs cluster) {
+        return this;
+    }
+
     /// The timeout for requests that return immediately.
     Duration SHORT = Duration.ofSeconds(10);
 

@@ -75,7 +75,8 @@ final class WatchCommand extends CtlCommand {
                     screen.see(
                             ctl.host().time().wall(),
                             view,
-                            MemberFacts.of(view.members(), ctl.api(), ctl.host().time()));
+                            MemberFacts.of(
+                                    view.members(), ctl.api().within(target), ctl.host().time()));
         } catch (ClientException e) {
             news = screen.lost(ctl.host().time().wall(), Errors.text(e));
         }

@@ -1,5 +1,6 @@
 package io.tamada.ha.port;
 
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -27,6 +28,10 @@ public interface PeerClient extends AutoCloseable {
 
     /// Whether the peer returns any HTTP response, regardless of the status code.
     boolean isAlive(Peer peer, Deadline by) throws InterruptedException;
+
+    /// Names the cluster after each read of the DCS. A response from a member of another cluster,
+    /// or from a member with another name, must then count as none. Returns immediately.
+    default void expectCluster(String scope, ClusterView view) {}
 
     /// Keeps connections to these peers open, so that a request in an election needs no handshake.
     /// Called in every HA cycle and returns immediately.

@@ -7,6 +7,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
@@ -72,6 +73,12 @@ public interface PostgresControl extends AutoCloseable {
     ///
     /// @param timelines may omit those before its lowest; empty if they are unknown
     default void expectTimelines(Set<Timeline> timelines) {}
+
+    /// Names the cluster before each [#look], so that nothing is copied from another cluster's
+    /// server that has taken a member's address. Returns immediately.
+    ///
+    /// @param cluster null if it is unknown
+    default void expectSystemId(@Nullable SystemId cluster) {}
 
     /// Returns the origin that is stored with the data as of the last [#look], or was passed to
     /// [#storeTimelineOrigin] since; null if there is none. Returns immediately.

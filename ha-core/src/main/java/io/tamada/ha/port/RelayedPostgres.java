@@ -7,6 +7,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
@@ -71,6 +72,11 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
         server.expectTimelines(timelines);
+    }
+
+    @Override
+    public void expectSystemId(@Nullable SystemId cluster) {
+        server.expectSystemId(cluster);
     }
 
     @Override

@@ -118,6 +118,7 @@ final class Observer {
 
     private void seen(ClusterView view, long asked) {
         lastView = view;
+        context.peers().expectCluster(context.scope(), view);
         lastViewNanos = asked;
         lastViewWall = context.time().wall();
         if (view.config() != null && !view.config().value().equals(ownConfig)) {
@@ -132,6 +133,7 @@ final class Observer {
         TaskView task = tasks.view();
         if (postgresStale || task instanceof TaskView.Ended) {
             if (store instanceof StoreAnswer.Seen(ClusterView view)) {
+                context.postgres().expectSystemId(view.systemId());
                 context.postgres().expectTimelines(Timelines.ofCluster(view, settings));
             }
             postgres = context.postgres().look(deadlines.probe(settings));

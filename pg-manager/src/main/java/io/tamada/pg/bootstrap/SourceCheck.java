@@ -1,5 +1,10 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.rewind.SourceHistory;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
@@ -42,6 +47,38 @@ public final class SourceCheck {
                 several,
                 target.answerTimeout(),
                 target.statementTimeout());
+    }
+
+    /// Checks that the member from which a task copies is still at its address.
+    ///
+    /// @return null unless a server of another cluster has answered
+    public static @Nullable String stranger(
+            PostgresInstance instance, PostgresTask task, @Nullable SystemId cluster) {
+        Upstream source =
+                switch (task) {
+                    case PostgresTask.Clone(Upstream from, _) -> from;
+                    case PostgresTask.Reinitialize(Upstream from, _) -> from;
+                    case PostgresTask.Rewind(Upstream from) -> from;
+                    case PostgresTask.CopyLogicalSlots(Upstream from, _) -> from;
+                    default -> Upstream.none();
+                };
+        ServerAddress address =
+                source instanceof Upstream.Member
+                        ? RecoverySettings.address(source, instance.settings)
+                        : null;
+        if (cluster == null || address == null) {
+            return null;
+        }
+        try (Connection connection = Sql.open(replication(instance, address))) {
+            String found = SourceHistory.Identity.of(connection).systemId();
+            return found.equals(cluster.value())
+                    ? null
+                    : "the server at %s belongs to another cluster: its system identifier is %s, not %s"
+                            .formatted(address.urlForm(), found, cluster);
+        } catch (SQLException e) {
+            // The task reports this itself, if it needs the source.
+            return null;
+        }
     }
 
     /// Selects the primary among several hosts, because a standby may not know the newest timeline.

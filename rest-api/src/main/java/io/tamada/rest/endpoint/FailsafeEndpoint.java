@@ -1,11 +1,13 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.rest.http.Request;
@@ -13,6 +15,8 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the failsafe requests that members exchange while the DCS is unreachable.
@@ -53,7 +57,9 @@ final class FailsafeEndpoint {
                         ? Response.text(
                                 400,
                                 "name, conn_url and api_url must be strings, slots a mapping of names to numbers")
-                        : answer(node.failsafe(ping));
+                        : isFromStranger(request, ping.name(), ping.apiUrl()::equals)
+                                ? notAMember()
+                                : answer(node.failsafe(ping));
             }
         };
     }
@@ -67,9 +73,30 @@ final class FailsafeEndpoint {
                 Duration lasts = seconds(body.get("ttl"));
                 yield name == null || lasts == null
                         ? Response.text(400, "name must be a string, ttl a number of seconds")
-                        : answer(node.vote(new Candidacy(name, lasts)));
+                        : isFromStranger(request, name, _ -> true)
+                                ? notAMember()
+                                : answer(node.vote(new Candidacy(name, lasts)));
             }
         };
+    }
+
+    /// Patroni and earlier releases do not name the recipient, so the sender must be a known
+    /// member.
+    private boolean isFromStranger(Request request, MemberName sender, Predicate<String> isItsUrl) {
+        ClusterView view = node.status().view();
+        if (request.recipient() != null || view == null || view.failsafe().value().isEmpty()) {
+            return false;
+        }
+        MemberStatus member = view.member(sender);
+        return Stream.concat(
+                        Stream.ofNullable(view.failsafe().value().members().get(sender)),
+                        Stream.ofNullable(member == null ? null : member.apiUrl()))
+                .noneMatch(isItsUrl);
+    }
+
+    private static Response notAMember() {
+        return Response.text(
+                MemberIdentity.MISDIRECTED, "The sender is not a member of this cluster");
     }
 
     private static Response answer(HaNode.FailsafeReply reply) {

@@ -233,6 +233,7 @@ final class HttpConnection implements Runnable {
                 flags,
                 client.getAddress(),
                 head.header("authorization"),
+                head.header("tamada-recipient"),
                 certified,
                 new Page(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
                 (bytesMax, room) -> read(head, body, bytesMax, room));

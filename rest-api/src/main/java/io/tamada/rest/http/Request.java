@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param flags the parameters that have no value, as in `?dry_run`
 /// @param remote the client address
 /// @param authorization the `Authorization` header; null if absent
+/// @param recipient the member that the sender means to reach; null if it does not say
 /// @param clientCertificate true if the client presented a valid certificate in the TLS handshake
 /// @param page the browser page that sent the request
 /// @param body reads the request body; can be used once
@@ -28,6 +29,7 @@ public record Request(
         Set<String> flags,
         InetAddress remote,
         @Nullable String authorization,
+        @Nullable String recipient,
         boolean clientCertificate,
         Page page,
         Body body) {
@@ -74,6 +76,7 @@ public record Request(
                 flags,
                 remote,
                 authorization,
+                recipient,
                 clientCertificate,
                 page,
                 (_, _) -> read);

@@ -1,0 +1,175 @@
+package io.tamada.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.port.PeerClient.Consent;
+import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.SystemTime;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Someone else has the address in a member key.
+class StrangersTest {
+
+    private static final FailsafePing PING =
+            new FailsafePing(
+                    MemberName.of("pg1"),
+                    "postgres://x",
+                    "http://x/patroni",
+                    Map.of(),
+                    null,
+                    false);
+
+    private final FakeNode node = new FakeNode();
+    private final AtomicInteger reloads = new AtomicInteger();
+    private final RestServer server;
+    private final HttpPeerClient client;
+
+    StrangersTest() throws IOException {
+        server =
+                RestServer.start(
+                        RestSettings.of(ConfigDocument.of(Map.of("listen", "127.0.0.1:0"))),
+                        node,
+                        reloads::incrementAndGet);
+        client = new HttpPeerClient(PeerSettings.of(ConfigDocument.EMPTY, ConfigDocument.EMPTY));
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        server.close();
+    }
+
+    private static Deadline soon() {
+        return Deadline.after(new SystemTime(), Duration.ofSeconds(30));
+    }
+
+    private static Peer peer(String name, int port) {
+        return new Peer(MemberName.of(name), "http://127.0.0.1:" + port + "/patroni");
+    }
+
+    private ClusterView store(DcsEntry entry) throws Exception {
+        assertThat(
+                        node.store
+                                .write(
+                                        entry,
+                                        Precondition.whatever(),
+                                        Deadline.after(node.time(), Duration.ofSeconds(5)))
+                                .isApplied())
+                .isTrue();
+        node.look();
+        return Objects.requireNonNull(node.status().view());
+    }
+
+    private ClusterView cluster(String id) throws Exception {
+        return store(new DcsEntry.Initialize(new SystemId(id)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'',pg0,7000000000000000001,true",
+        "-other,pg0,7000000000000000001,false",
+        "'',pg2,7000000000000000001,false",
+        "'',pg0,7000000000000000002,false"
+    })
+    void aRequestForAnotherMemberHasNoEffect(String suffix, String name, String id, boolean right)
+            throws Exception {
+        client.expectCluster(node.status().scope() + suffix, cluster(id));
+        var _ = cluster("7000000000000000001");
+        Peer peer = peer(name, server.address().getPort());
+        assertThat(client.isAlive(peer, soon())).isEqualTo(right);
+        assertThat(client.forward(peer, "POST", "/reload", null, soon()))
+                .isInstanceOf(
+                        right ? MemberRelay.Reply.Answered.class : MemberRelay.Reply.Silent.class);
+        assertThat(reloads).hasValue(right ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "demo,pg0,7000000000000000001,true",
+        "other,pg0,7000000000000000001,false",
+        "demo,pg2,7000000000000000001,false",
+        "demo,pg0,7000000000000000002,false"
+    })
+    void thePositionAndConsentOfAForeignPatroniDoNotCount(
+            String scope, String name, String id, boolean right) throws Exception {
+        client.expectCluster("demo", cluster("7000000000000000001"));
+        String status =
+                """
+                {"xlog": {"location": 9}, "database_system_identifier": "%s", "patroni": {"scope": "%s", "name": "%s"}}
+                """
+                        .formatted(id, scope, name);
+        try (ServerSocket patroni = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> serve(patroni, status));
+            Peer peer = peer("pg0", patroni.getLocalPort());
+            assertThat(client.ask(List.of(peer), soon()).get(peer.name()))
+                    .isInstanceOf(right ? PeerAnswer.Answered.class : PeerAnswer.Silent.class);
+            assertThat(client.failsafe(PING, List.of(peer), soon()).get(peer.name()))
+                    .isInstanceOf(right ? Consent.Accepted.class : Consent.Denied.class);
+            assertThat(client.isAlive(peer, soon())).isEqualTo(right);
+        }
+    }
+
+    private static void serve(ServerSocket listener, String status) {
+        while (!listener.isClosed()) {
+            try (Socket socket = listener.accept()) {
+                var request =
+                        new BufferedReader(
+                                new InputStreamReader(
+                                        socket.getInputStream(), StandardCharsets.UTF_8));
+                String body =
+                        String.valueOf(request.readLine()).startsWith("GET /patroni")
+                                ? status
+                                : "Accepted";
+                socket.getOutputStream()
+                        .write(
+                                ("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: "
+                                                + body.length()
+                                                + "\r\n\r\n"
+                                                + body)
+                                        .getBytes(StandardCharsets.UTF_8));
+                request.transferTo(Writer.nullWriter());
+            } catch (IOException e) {
+                // The client or the listener was closed.
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pg1,http://x/patroni,false",
+        "pg1,http://y/patroni,true",
+        "pg2,http://x/patroni,true"
+    })
+    void aPingThatNamesNoRecipientMustComeFromAMember(String name, String url, boolean refused)
+            throws Exception {
+        var _ = store(new DcsEntry.Failsafe(FailsafeList.ofAll(Map.of(MemberName.of(name), url))));
+        Peer peer = peer("pg0", server.address().getPort());
+        assertThat(client.failsafe(PING, List.of(peer), soon()).toString().contains("421"))
+                .isEqualTo(refused);
+    }
+}
