@@ -2,8 +2,9 @@
 #
 # A tier (quick, all, full) includes those before it. The stages are:
 #   host        first, in the caller's tree and as the caller, who may be root
-#   background  only computes, so it runs at the lowest priority beside the main stage, which mostly waits
+#   background  only computes, so it runs at the lowest priority beside the main stage
 #   main        one after another
+#   beside      mostly waits, so it runs beside the main stage
 #   last        builds again, so nothing may run beside it
 #
 # `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Every test belongs to exactly one part.
@@ -20,7 +21,7 @@ part simulation         all   background dev/simulate --check --hours 100
 part long-simulation    full  background dev/simulate --check
 
 part unit               quick main       tests '!integration & !smoke & !full' .
-part smoke              quick main       tests 'smoke & !full' .
+part smoke              quick beside     tests 'smoke & !full' .
 part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
 part clusters           all   main       tests 'integration & !smoke & !full' '^dist/'
 part examples           all   main       dev/examples

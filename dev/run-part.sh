@@ -74,8 +74,10 @@ results() {
 
 build() {
     build_begins &&
-        mvn --threads 1C --batch-mode --no-transfer-progress --show-version -DskipTests -Dmaven.source.skip package &&
-        build_ended
+        mvn --threads 1C --batch-mode --no-transfer-progress --show-version -DskipTests -Dmaven.source.skip "$@" package &&
+        build_ended || return
+    # With options the distribution may be incomplete, and must not be reused.
+    [ $# = 0 ] || rm "$build_stamp"
 }
 
 tests() { dev/run-tests "$name" "$@"; }
