@@ -54,6 +54,7 @@ class PgBackRestTest {
                         [global]
                         repo1-path=%1$s/repository
                         lock-path=%1$s/%2$s.locks
+                        spool-path=%1$s/%2$s.spool
                         log-level-file=off
                         start-fast=y
                         [%3$s]

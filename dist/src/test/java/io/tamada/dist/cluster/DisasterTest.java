@@ -116,6 +116,7 @@ class DisasterTest {
                     [global]
                     repo1-path=%1$s/repository
                     lock-path=%2$s/locks
+                    spool-path=%2$s/spool
                     log-level-file=off
                     start-fast=y
                     [demo]
