@@ -13,10 +13,12 @@ import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.World;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Invariant 5: checks that the cluster has recovered. A leader accepts writes, all other members
@@ -126,6 +128,9 @@ final class Liveness {
         if (sinceNanos < (60 + 3L * setup.ttlSeconds()) * SECOND) {
             return;
         }
+        if (leaseHolder() == null && judgement.view().failover() == null) {
+            chooseBranch();
+        }
         Machine leader = leader();
         if (leader != null) {
             PostgresServer truth =
@@ -139,6 +144,33 @@ final class Liveness {
                     operators.reinitialize(m);
                 }
             }
+        }
+    }
+
+    /// A standby that has followed a manual promotion cannot tell it from a restored DCS. The
+    /// operator then chooses the most advanced member of the cluster's branch.
+    private void chooseBranch() {
+        Map<String, DataDirectory> disks = new TreeMap<>();
+        for (Machine m : world.machinesInService()) {
+            DataDirectory data = m.postgres().disk();
+            if (data != null) {
+                disks.put(m.name(), data);
+            }
+        }
+        int side =
+                disks.values().stream()
+                        .filter(DataDirectory::isUnauthorized)
+                        .mapToInt(data -> data.branch().timeline())
+                        .max()
+                        .orElse(0);
+        if (disks.values().stream()
+                .anyMatch(data -> !data.isUnauthorized() && data.branch().timeline() == side)) {
+            disks.entrySet().stream()
+                    .filter(e ->
+                            e.getValue().branch().timeline() < side
+                                    && !setup.tagsOf(e.getKey()).noFailover())
+                    .max(Comparator.comparingLong(e -> e.getValue().position()))
+                    .ifPresent(best -> operators.failover(best.getKey()));
         }
     }
 

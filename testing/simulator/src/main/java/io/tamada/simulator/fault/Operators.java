@@ -68,7 +68,8 @@ public final class Operators {
         return second % 3 == 0 ? Duration.ofSeconds(1) : null;
     }
 
-    void failover(String candidate) {
+    /// Requests a failover, which accepts the loss of commits.
+    public void failover(String candidate) {
         ClusterView view = view();
         if (!view.leader().isHeldBy(MemberName.of(candidate))
                 && view.member(MemberName.of(candidate)) != null) {
