@@ -336,4 +336,20 @@ class PromotionIdentityRulesTest {
                 .turn()
                 .begins(Rule.CLONE, new PostgresTask.Clone(Given.upstreamOf("b"), false));
     }
+
+    @Test
+    void a_primary_admits_no_member_to_the_failsafe_list_before_it_publishes_its_timeline() {
+        Given primary =
+                reserved(
+                        given().config("failsafe_mode", true)
+                                .failsafe("a", "b")
+                                .nobodyLeads()
+                                .primary(2, 1000),
+                        2,
+                        "a");
+        primary.turn().passes(Rule.RETAKE_LEASE).passes(Rule.PUBLISH_STATUS);
+        assertThat(primary.view.failsafe().value().members()).hasSize(2);
+        primary.turn();
+        assertThat(primary.view.failsafe().value().members()).hasSize(3);
+    }
 }

@@ -82,6 +82,14 @@ public final class FailsafeListRules {
     static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
+        FailsafeList stored = view.failsafe().value();
+        if (!stored.isEmpty()
+                && view.status().reservation() != null
+                && d.seen.postgres().mayAcceptWrites()) {
+            // Until the new timeline is published, only this list keeps a former leader that has
+            // returned from being elected on the old one.
+            members.keySet().retainAll(stored.members().keySet());
+        }
         members.put(d.me(), d.seen.me().apiUrl());
         boolean majority =
                 d.seen.settings().failsafe() == FailsafeMode.QUORUM
