@@ -16,7 +16,7 @@ part kubernetes         full  host       as_root dev/kubernetes/test
 
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint
-part short-simulation   quick background dev/simulate --check --hours 15
+part short-simulation   quick background dev/simulate --check --hours 5
 part simulation         all   background dev/simulate --check --hours 100
 part long-simulation    full  background dev/simulate --check
 

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// No test has to renew a lease in time: a short lease is either meant to expire, or is replaced
 /// while the guard is frozen.
 @Tag("integration")
-@Tag("smoke")
 class LeaseGuardTest {
 
     private static final Duration SHORT = Duration.ofMillis(1500);

@@ -34,10 +34,12 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that are cut off, stopped, started again, or have lost their data.
+@Tag("integration")
 class RaftFaultsTest {
 
     @TempDir @Nullable Path folder;
