@@ -75,7 +75,11 @@ public final class Tasks {
                 return new TaskResult.Failed(fault, true);
             }
         }
-        String obstacle = obstacle(instance, task);
+        boolean replaces =
+                task instanceof PostgresTask.Initialize
+                        || task instanceof PostgresTask.DiscardBootstrap
+                        || task instanceof PostgresTask.Clone;
+        String obstacle = replaces ? endOrphans(instance) : null;
         if (obstacle != null) {
             return new TaskResult.Failed(obstacle, true);
         }
@@ -129,16 +133,10 @@ public final class Tasks {
     /// instead.
     ///
     /// @return why the task must not begin; null if it may
-    private @Nullable String obstacle(PostgresInstance instance, PostgresTask task)
+    private static @Nullable String endOrphans(PostgresInstance instance)
             throws InterruptedException {
-        if (task instanceof PostgresTask.Initialize
-                || task instanceof PostgresTask.DiscardBootstrap
-                || task instanceof PostgresTask.Clone
-                || task instanceof PostgresTask.Reinitialize) {
-            OrphanedProcesses.end(instance);
-            return OrphanedProcesses.on(instance);
-        }
-        return null;
+        OrphanedProcesses.end(instance);
+        return OrphanedProcesses.on(instance);
     }
 
     private static @Nullable Problem rewindAlarm(PostgresInstance instance, TaskResult result) {
@@ -352,6 +350,10 @@ public final class Tasks {
         String refusal = cloning.refusal(instance, source, baseBackupOnly);
         if (refusal == null) {
             refusal = instance.postmaster.acceptDirectory();
+        }
+        if (refusal == null) {
+            // Not earlier: a refused request must not interrupt a rewind.
+            refusal = endOrphans(instance);
         }
         if (refusal != null) {
             return new TaskResult.Failed(refusal, true);

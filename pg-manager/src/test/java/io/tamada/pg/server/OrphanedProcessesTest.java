@@ -2,6 +2,7 @@ package io.tamada.pg.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -97,5 +98,13 @@ class OrphanedProcessesTest {
         two.succeed(new PostgresTask.Reinitialize(one.upstream(), true));
 
         assertThat(rewinds()).isEmpty();
+    }
+
+    @Test
+    void aRefusedReinitLeavesItRunning() throws Exception {
+        leaveDuringRewind();
+        assertThat(two.run(new PostgresTask.Reinitialize(Upstream.none(), true)))
+                .isInstanceOf(TaskResult.Failed.class);
+        assertThat(rewinds()).isNotEmpty();
     }
 }
