@@ -181,16 +181,11 @@ class RaftFaultsTest {
     @Test
     void aMemberWhoseLogIsDamagedGetsTheOthersDataOnceTheyHaveAMajority() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
-            write(group.store(0), "a");
+            // Damage in the last batch counts as a torn write, so the member needs two batches.
+            write(group.store(0), "a", "an early entry");
+            awaitInLog(group, 2, "an early entry");
             write(group.store(0), "b", "the last entry");
-            // A write is acknowledged by a majority, which need not include this member.
-            Path segment = group.firstSegment(2);
-            Eventually.await(
-                    "it has both entries",
-                    () ->
-                            Files.exists(segment)
-                                    && Files.readString(segment, StandardCharsets.ISO_8859_1)
-                                            .contains("the last entry"));
+            awaitInLog(group, 2, "the last entry");
             for (int i = 0; i < 3; i++) {
                 group.stop(i);
             }
@@ -221,6 +216,17 @@ class RaftFaultsTest {
                     .hasMessageContaining("damaged")
                     .hasMessageContaining("move the directory away");
         }
+    }
+
+    /// A write is acknowledged by a majority, which need not include this member.
+    private static void awaitInLog(RaftGroup group, int member, String text) {
+        Path segment = group.firstSegment(member);
+        Eventually.await(
+                "its log has " + text,
+                () ->
+                        Files.exists(segment)
+                                && Files.readString(segment, StandardCharsets.ISO_8859_1)
+                                        .contains(text));
     }
 
     /// Changes a byte of the first entry, which others follow.
