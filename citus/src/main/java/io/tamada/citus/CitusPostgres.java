@@ -102,7 +102,8 @@ final class CitusPostgres extends RelayedPostgres {
                                         DEMOTE_CLUSTER,
                                         START_TOO_SLOW,
                                         NO_DATA,
-                                        REINITIALIZE ->
+                                        REINITIALIZE,
+                                        UPGRADE ->
                                         false;
                             };
             default -> false;

@@ -102,7 +102,10 @@ public sealed interface PostgresTask {
             SHUTDOWN,
             START_TOO_SLOW,
             NO_DATA,
-            REINITIALIZE
+            REINITIALIZE,
+
+            /// The primary stops for a major upgrade, and no other member takes over.
+            UPGRADE
         }
 
         @Override
@@ -115,7 +118,8 @@ public sealed interface PostgresTask {
                         SHUTDOWN,
                         START_TOO_SLOW,
                         NO_DATA,
-                        REINITIALIZE ->
+                        REINITIALIZE,
+                        UPGRADE ->
                         "stopping";
             };
         }

@@ -14,108 +14,114 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards all calls to another [PostgresControl]. Subclasses override methods to add or replace
 /// behavior.
 public class RelayedPostgres implements PostgresControl {
 
-    private final PostgresControl server;
+    private final Supplier<PostgresControl> server;
 
     /// Creates a forwarding control.
     ///
     /// @param server the delegate, which is closed with this object
     public RelayedPostgres(PostgresControl server) {
+        this(() -> server);
+    }
+
+    /// Creates a control whose delegate can change. Each call goes to the current one.
+    protected RelayedPostgres(Supplier<PostgresControl> server) {
         this.server = server;
     }
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
-        return server.look(by);
+        return server.get().look(by);
     }
 
     @Override
     public @Nullable StorageFault storageFault() {
-        return server.storageFault();
+        return server.get().storageFault();
     }
 
     @Override
     public @Nullable MissingWal missingWal() {
-        return server.missingWal();
+        return server.get().missingWal();
     }
 
     @Override
     public DataFacts dataFacts() {
-        return server.dataFacts();
+        return server.get().dataFacts();
     }
 
     @Override
     public ServerHealth health() {
-        return server.health();
+        return server.get().health();
     }
 
     @Override
     public List<String> problems() {
-        return server.problems();
+        return server.get().problems();
     }
 
     @Override
     public List<Problem> currentProblems() {
-        return server.currentProblems();
+        return server.get().currentProblems();
     }
 
     @Override
     public boolean wasNeverManaged() {
-        return server.wasNeverManaged();
+        return server.get().wasNeverManaged();
     }
 
     @Override
     public void expectTimelines(Set<Timeline> timelines) {
-        server.expectTimelines(timelines);
+        server.get().expectTimelines(timelines);
     }
 
     @Override
     public void expectSystemId(@Nullable SystemId cluster) {
-        server.expectSystemId(cluster);
+        server.get().expectSystemId(cluster);
     }
 
     @Override
     public @Nullable TimelineOrigin timelineOrigin() {
-        return server.timelineOrigin();
+        return server.get().timelineOrigin();
     }
 
     @Override
     public void storeTimelineOrigin(TimelineOrigin origin) {
-        server.storeTimelineOrigin(origin);
+        server.get().storeTimelineOrigin(origin);
     }
 
     @Override
     public OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
-        return server.apply(order, by);
+        return server.get().apply(order, by);
     }
 
     @Override
     public TaskResult run(PostgresTask task, TaskProgress progress) {
-        return server.run(task, progress);
+        return server.get().run(task, progress);
     }
 
     @Override
     public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
-        return server.divergenceFrom(source, by);
+        return server.get().divergenceFrom(source, by);
     }
 
     @Override
     public boolean fence(Deadline by) {
-        return server.fence(by);
+        return server.get().fence(by);
     }
 
     @Override
     public Subscription onChange(Runnable wakeUp) {
-        return server.onChange(wakeUp);
+        return server.get().onChange(wakeUp);
     }
 
     @Override
     public void close() {
-        server.close();
+        server.get().close();
     }
 }
