@@ -31,6 +31,10 @@ module io.tamada.ha {
             io.tamada.dcs;
     exports io.tamada.ha.port;
     exports io.tamada.ha.reconcile;
+    exports io.tamada.ha.storage to
+            io.tamada.dcs.raft,
+            io.tamada.node,
+            io.tamada.pg;
     exports io.tamada.ha.time;
 
     uses io.tamada.ha.dcs.DcsProvider;

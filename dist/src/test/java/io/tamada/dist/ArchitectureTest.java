@@ -92,6 +92,8 @@ class ArchitectureTest {
                     Set.of("model", "time", "dcs"),
                     "reconcile",
                     Set.of("model", "time"),
+                    "storage",
+                    Set.of("model"),
                     "health",
                     Set.of("model"),
                     "policy",

@@ -10,18 +10,15 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.process.ServerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -135,20 +132,10 @@ final class DynamicCache implements AutoCloseable {
         if (!Files.exists(dataDir.resolve("PG_VERSION")) || ServerRecord.leadsElsewhere(dataDir)) {
             return false;
         }
-        Path temporary = null;
         try {
-            temporary = Files.createTempFile(dataDir, name, "");
-            Files.writeString(temporary, text);
-            boolean forGroup =
-                    Files.getPosixFilePermissions(dataDir).contains(PosixFilePermission.GROUP_READ);
-            Set<PosixFilePermission> permissions =
-                    PosixFilePermissions.fromString(forGroup ? "rw-r-----" : "rw-------");
-            Files.setPosixFilePermissions(temporary, permissions);
-            Files.move(
-                    temporary,
-                    dataDir.resolve(name),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            boolean _ =
+                    DurableFiles.write(
+                            dataDir.resolve(name), text, DurableFiles.permissionsIn(dataDir));
             return true;
         } catch (IOException e) {
             LOG.log(
@@ -156,18 +143,8 @@ final class DynamicCache implements AutoCloseable {
                     "Failed to write {0}: {1}",
                     dataDir.resolve(name),
                     e.toString());
-            deleteQuietly(temporary);
-            return false;
-        }
-    }
 
-    private static void deleteQuietly(@Nullable Path file) {
-        try {
-            if (file != null) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "Failed to delete {0}: {1}", file, e.toString());
+            return false;
         }
     }
 

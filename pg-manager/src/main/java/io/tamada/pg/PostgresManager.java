@@ -113,7 +113,7 @@ public final class PostgresManager implements PostgresControl {
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
-    private volatile @Nullable SystemId systemId;
+
     private volatile DataFacts dataFacts = DataFacts.NONE;
     private volatile @Nullable Long detachedSinceNanos;
 
@@ -418,7 +418,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void expectSystemId(@Nullable SystemId cluster) {
-        systemId = cluster;
+        memory.creation.expect(cluster);
     }
 
     @Override
@@ -496,7 +496,7 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 origin.flush(now);
             }
-            String stranger = SourceCheck.stranger(now, task, systemId);
+            String stranger = SourceCheck.stranger(now, task, memory.creation.cluster());
             TaskResult result =
                     stranger == null
                             ? tasks.run(now, task, progress)

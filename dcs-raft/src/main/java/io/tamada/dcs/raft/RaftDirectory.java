@@ -4,6 +4,7 @@ import io.tamada.dcs.raft.log.SegmentLog;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.storage.DurableFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +43,7 @@ final class RaftDirectory implements AutoCloseable {
         Path directory =
                 dataDir.resolve("raft-" + self.host().replace(':', '_') + "_" + self.port());
         try {
-            boolean made = !Files.exists(directory);
-            Files.createDirectories(directory);
-            if (made) {
-                protect(directory);
-            }
+            DurableFiles.createDirectories(directory);
             RaftDirectory opened = new RaftDirectory(directory, locked(directory));
             try {
                 opened.checkFormat();
@@ -69,12 +65,6 @@ final class RaftDirectory implements AutoCloseable {
                             + e
                             + "); set raft.data_dir to a directory that this user can write to",
                     e);
-        }
-    }
-
-    private static void protect(Path directory) throws IOException {
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
     }
 
@@ -104,7 +94,8 @@ final class RaftDirectory implements AutoCloseable {
 
     private void checkFormat() throws IOException {
         Path file = directory.resolve("format");
-        if (Files.exists(file)) {
+        // Releases up to 0.2.0 could leave it empty after a power loss.
+        if (Files.exists(file) && Files.size(file) > 0) {
             String found = Files.readString(file);
             if (!found.equals(FORMAT)) {
                 throw new IllegalArgumentException(
@@ -117,7 +108,13 @@ final class RaftDirectory implements AutoCloseable {
             return;
         }
         try (Stream<Path> files = Files.list(directory)) {
-            Path foreign = files.filter(path -> !path.endsWith("lock")).findFirst().orElse(null);
+            Path foreign =
+                    files.filter(path ->
+                                    !path.getFileName()
+                                            .toString()
+                                            .matches("lock|format|\\.format\\..*"))
+                            .findFirst()
+                            .orElse(null);
             if (foreign != null) {
                 throw new IllegalArgumentException(
                         "raft: "
@@ -183,11 +180,11 @@ final class RaftDirectory implements AutoCloseable {
         beginJoining();
         write(givenUp(), "this node's data was damaged and is being set aside\n");
         Path aside = directory.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
-        Files.createDirectories(aside);
+        DurableFiles.createDirectories(aside);
         for (Path from : data().filter(Files::exists).toList()) {
             Path to = aside.resolve(directory.relativize(from));
             delete(to);
-            Files.move(from, to);
+            DurableFiles.move(from, to);
         }
         if (isSuperseded()) {
             Files.deleteIfExists(groupIdFile());
@@ -295,23 +292,12 @@ final class RaftDirectory implements AutoCloseable {
         }
     }
 
-    private void write(Path file, String text) throws IOException {
-        try (FileChannel out =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            out.write(StandardCharsets.UTF_8.encode(text));
-            out.force(true);
-        }
-        sync();
+    private static void write(Path file, String text) throws IOException {
+        boolean _ = DurableFiles.write(file, text, DurableFiles.OWNER_ONLY);
     }
 
     private void sync() throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.sync(directory);
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.tamada.node.pooler;
 
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -88,29 +88,23 @@ record IncludeFile(Path path, Map<String, String> databases) {
             }
             file.truncate(content.length).force(false);
         }
+        DurableFiles.sync(path.resolveSibling("."));
     }
 
     /// Fails rather than replace the file with one that its group can no longer read.
     private void replace(String content) throws IOException {
         PosixFileAttributes old = Files.readAttributes(path, PosixFileAttributes.class);
-        Path next = path.resolveSibling(path.getFileName() + ".new");
-        try {
-            Files.writeString(next, "");
-            if (!old.permissions().contains(PosixFilePermission.OTHERS_READ)) {
-                Files.getFileAttributeView(next, PosixFileAttributeView.class)
-                        .setGroup(old.group());
-            }
-            try (FileChannel file = FileChannel.open(next, StandardOpenOption.WRITE)) {
-                Files.setPosixFilePermissions(next, old.permissions());
-                ByteBuffer bytes = StandardCharsets.UTF_8.encode(content);
-                while (bytes.hasRemaining()) {
-                    int _ = file.write(bytes);
-                }
-                file.force(false);
-            }
-            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        boolean _ =
+                DurableFiles.write(
+                        path,
+                        content.getBytes(StandardCharsets.UTF_8),
+                        DurableFiles.OWNER_ONLY,
+                        next -> {
+                            if (!old.permissions().contains(PosixFilePermission.OTHERS_READ)) {
+                                Files.getFileAttributeView(next, PosixFileAttributeView.class)
+                                        .setGroup(old.group());
+                            }
+                            Files.setPosixFilePermissions(next, old.permissions());
+                        });
     }
 }

@@ -111,6 +111,7 @@ public final class Bootstrap {
                             ? initdb(instance, progress)
                             : custom(instance, custom, progress);
             if (problem == null) {
+                instance.data.sync();
                 instance.intents.write(replacement.intent().recovering(timeline(instance)));
             }
             return problem;

@@ -2,6 +2,7 @@ package io.tamada.pg.bootstrap;
 
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -270,13 +271,14 @@ public final class Cloning {
         Files.deleteIfExists(instance.data.file("promote"));
         Files.deleteIfExists(instance.data.file("postmaster.pid"));
         instance.files.markStandby(instance.version());
+        instance.data.sync();
         instance.intents.delete();
         memory.creation.hasCreated(replacement.intent());
         memory.run.dataReplaced();
         memory.role.hasStandbyData();
     }
 
-    private static @Nullable String custom(
+    private @Nullable String custom(
             PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
@@ -312,7 +314,7 @@ public final class Cloning {
         }
     }
 
-    private static @Nullable String runs(
+    private @Nullable String runs(
             PostgresInstance instance,
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
@@ -337,7 +339,7 @@ public final class Cloning {
                 instance.data.finished();
             }
             if (result.succeeded() && instance.data.hasData()) {
-                return null;
+                return foreignResult(instance, method);
             }
             return result.succeeded()
                     ? "replica method "
@@ -346,6 +348,18 @@ public final class Cloning {
                             + instance.data.root()
                     : result.problem("replica method " + method.name());
         }
+    }
+
+    /// After a major upgrade or its rollback, the latest backup is one of another cluster.
+    private @Nullable String foreignResult(
+            PostgresInstance instance, ReplicaMethod.CustomMethod method) throws IOException {
+        SystemId cluster = memory.creation.cluster();
+        SystemId found = instance.data.systemId();
+        return cluster == null || found == null || found.equals(cluster)
+                ? null
+                : "replica method %s restored another cluster (version %s, system identifier %s instead of %s): take a new backup"
+                        .formatted(
+                                method.name(), instance.data.version().majorText(), found, cluster);
     }
 
     private static List<String> arguments(

@@ -21,6 +21,9 @@ public final class DataReplacement {
     private final PostgresInstance instance;
     private Intent intent;
 
+    /// The tablespace locations that were empty before the tool ran.
+    private List<Path> vacant = List.of();
+
     private DataReplacement(PostgresInstance instance, Intent intent) {
         this.instance = instance;
         this.intent = intent;
@@ -79,12 +82,10 @@ public final class DataReplacement {
             throws IOException {
         startInPlace();
         DataRemoval.delete(instance.data, intent, why);
+        vacant = empty(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =
                 intent.covering(
-                        empty(Stream.concat(wal.stream(), intent.walLinks().stream())),
-                        empty(
-                                Stream.concat(
-                                        tablespaces.stream(), intent.tablespaceLinks().stream())));
+                        empty(Stream.concat(wal.stream(), intent.walLinks().stream())), vacant);
         instance.intents.write(intent);
     }
 
@@ -107,6 +108,14 @@ public final class DataReplacement {
     /// Deletes what a failed attempt has written. The intent does not cover data placed there
     /// later.
     public void abandon(String why) throws IOException {
+        if (instance.data.hasData()) {
+            // A backup of another version has its own subdirectory in each tablespace.
+            DataRemoval.delete(
+                    instance.data,
+                    Intent.of(intent.kind(), instance.data.version().majorText(), Map.of())
+                            .covering(List.of(), vacant),
+                    why);
+        }
         DataRemoval.delete(instance.data, intent, why);
         intent = Intent.of(intent.kind(), intent.version(), intent.links());
         if (intent.links().isEmpty()) {

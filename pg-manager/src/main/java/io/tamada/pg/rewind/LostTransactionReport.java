@@ -4,6 +4,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
@@ -18,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -189,6 +189,8 @@ public final class LostTransactionReport {
         }
         if (directory != null) {
             keep(instance, fork, end(tally, control.control()), control.segmentSize(), directory);
+            // The caller is about to destroy the only other copy.
+            DurableFiles.syncTree(directory);
         }
         return new Report(
                 fork,
@@ -212,9 +214,7 @@ public final class LostTransactionReport {
 
     private static Path directory(Path below, PostgresInstance instance, Fork fork)
             throws IOException {
-        Files.createDirectories(
-                below,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DurableFiles.createDirectories(below);
         String name =
                 instance.settings.name
                         + "-timeline-"

@@ -251,6 +251,7 @@ public final class Rewind {
         }
         instance.files.markStandby(instance.version());
         Files.deleteIfExists(instance.data.file("promote"));
+        instance.data.sync();
         instance.intents.delete();
         memory.role.hasStandbyData();
         memory.run.dataReplaced();

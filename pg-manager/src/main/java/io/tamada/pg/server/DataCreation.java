@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.SystemId;
 import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,17 @@ public final class DataCreation {
 
     /// Held while the data directory must not be populated.
     private final Object directory = new Object();
+
+    private volatile @Nullable SystemId cluster;
+
+    /// Returns the cluster to which a copy must belong; null if it is unknown.
+    public @Nullable SystemId cluster() {
+        return cluster;
+    }
+
+    public void expect(@Nullable SystemId id) {
+        cluster = id;
+    }
 
     public boolean isFilling() {
         return state.filling();

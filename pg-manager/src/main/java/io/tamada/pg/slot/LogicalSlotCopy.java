@@ -2,6 +2,7 @@ package io.tamada.pg.slot;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.health.SqlProbe;
@@ -9,12 +10,11 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -114,16 +114,14 @@ public final class LogicalSlotCopy {
         var permissions =
                 PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(slots));
         Path temporary = slots.resolve(name + ".tmp");
-        Files.deleteIfExists(temporary.resolve("state"));
+        for (Path left : DataDirectory.entries(temporary)) {
+            Files.delete(left);
+        }
         Files.deleteIfExists(temporary);
         Files.createDirectory(temporary, permissions);
-        Path file = temporary.resolve("state");
-        Files.write(file, state);
-        Files.setPosixFilePermissions(file, AtomicFile.permissionsIn(slots));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        AtomicFile.sync(temporary);
+        boolean _ =
+                DurableFiles.write(
+                        temporary.resolve("state"), state, DurableFiles.permissionsIn(slots));
         Path target = slots.resolve(name);
         Files.deleteIfExists(target.resolve("state"));
         Files.deleteIfExists(target);

@@ -2,12 +2,18 @@ package io.tamada.pg.storage;
 
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.config.ServerSettings;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -280,5 +286,33 @@ public final class DataDirectory {
             }
         }
         return links;
+    }
+
+    /// Flushes the data with its WAL and tablespaces, after another program has written it.
+    public void sync() throws IOException, InterruptedException {
+        DurableFiles.syncTree(root);
+        for (Path target : links().values()) {
+            if (Files.isDirectory(target)) {
+                DurableFiles.syncTree(target);
+            }
+        }
+    }
+
+    /// Reads the system identifier, the first field of the control file in every version. Returns
+    /// null if that file is missing.
+    public @Nullable SystemId systemId() throws IOException {
+        try (InputStream in = Files.newInputStream(file("global/pg_control"))) {
+            byte[] bytes = in.readNBytes(Long.BYTES);
+            String id =
+                    bytes.length < Long.BYTES
+                            ? ""
+                            : Long.toUnsignedString(
+                                    ByteBuffer.wrap(bytes)
+                                            .order(ByteOrder.nativeOrder())
+                                            .getLong());
+            return SystemId.isValid(id) ? new SystemId(id) : null;
+        } catch (NoSuchFileException e) {
+            return null;
+        }
     }
 }

@@ -1,11 +1,10 @@
 package io.tamada.dcs.raft.log;
 
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -31,7 +30,7 @@ final class SegmentFiles {
     }
 
     void open() throws IOException {
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         NavigableMap<Long, Path> found = found();
         dropUnwrittenTail(found);
         try {
@@ -190,9 +189,7 @@ final class SegmentFiles {
     }
 
     private void syncDirectory() throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.sync(directory);
     }
 
     void close() {

@@ -1,0 +1,187 @@
+package io.tamada.ha.storage;
+
+import io.tamada.ha.model.Errors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Changes files so that the change survives a power loss once the call has returned.
+public final class DurableFiles {
+    public static final Set<PosixFilePermission> OWNER_ONLY =
+            Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+
+    private static final Set<PosixFilePermission> PRIVATE_DIRECTORY =
+            PosixFilePermissions.fromString("rwx------");
+
+    private DurableFiles() {}
+
+    /// Sets attributes of a new file before it gets its name.
+    @FunctionalInterface
+    public interface Attributes {
+        void set(Path file) throws IOException;
+    }
+
+    /// Replaces a file atomically. It has these permissions from its first byte.
+    ///
+    /// @return false if the file already had this content and was not touched
+    public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
+            throws IOException {
+        return write(file, content.getBytes(StandardCharsets.UTF_8), permissions);
+    }
+
+    /// The same for content in an unknown encoding.
+    public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
+            throws IOException {
+        return write(file, bytes, permissions, _ -> {});
+    }
+
+    /// The same with further attributes. If they cannot be set, the old file stays.
+    public static boolean write(
+            Path file, byte[] bytes, Set<PosixFilePermission> permissions, Attributes attributes)
+            throws IOException {
+        if (Files.isRegularFile(file)
+                && Files.isReadable(file)
+                && Arrays.equals(Files.readAllBytes(file), bytes)) {
+            return false;
+        }
+        // A container gives each agent the same process ID, and a killed one may have left its
+        // file.
+        Path temporary =
+                file.resolveSibling(
+                        "."
+                                + file.getFileName()
+                                + "."
+                                + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        try {
+            try (FileChannel channel =
+                    FileChannel.open(
+                            temporary,
+                            EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                            PosixFilePermissions.asFileAttribute(permissions))) {
+                attributes.set(temporary);
+                ByteBuffer buffer = ByteBuffer.wrap(bytes);
+                while (buffer.hasRemaining()) {
+                    int _ = channel.write(buffer);
+                }
+                channel.force(true);
+            }
+            move(temporary, file);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        return true;
+    }
+
+    /// Renames a file or directory whose content is already durable.
+    public static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(parent(to));
+        if (!parent(from).equals(parent(to))) {
+            sync(parent(from));
+        }
+    }
+
+    /// Creates a directory and its missing parents, for their owner alone.
+    public static Path createDirectories(Path directory) throws IOException {
+        return createDirectories(directory, PRIVATE_DIRECTORY);
+    }
+
+    /// Creates a directory and its missing parents.
+    public static Path createDirectories(Path directory, Set<PosixFilePermission> permissions)
+            throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectories(parent(directory), permissions);
+            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(permissions));
+            sync(parent(directory));
+        }
+        return directory;
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNullElse(path.toAbsolutePath().getParent(), path);
+    }
+
+    /// Returns the permissions for a file in a data directory: group-readable if the directory is.
+    public static Set<PosixFilePermission> permissionsIn(Path dataDirectory) {
+        EnumSet<PosixFilePermission> permissions = EnumSet.copyOf(OWNER_ONLY);
+        try {
+            if (Files.getPosixFilePermissions(dataDirectory)
+                    .contains(PosixFilePermission.GROUP_READ)) {
+                permissions.add(PosixFilePermission.GROUP_READ);
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            // Keep owner-only permissions.
+        }
+        return permissions;
+    }
+
+    /// Flushes the content of a file, or the entries of a directory.
+    public static void sync(Path path) throws IOException {
+        // The clean-up of a cancelled task must be durable too, and an interrupt closes the
+        // channel.
+        boolean interrupted = Thread.interrupted();
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        } catch (IOException e) {
+            // PostgreSQL tolerates the same: a directory that cannot be opened, and EINVAL or EBADF
+            // for one.
+            boolean unsupported =
+                    e instanceof AccessDeniedException
+                            || Errors.text(e).matches(".*(Invalid argument|Bad file descriptor).*");
+            if (!unsupported || !Files.isDirectory(path)) {
+                throw e;
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /// Flushes a directory that another program has written, and its name. Symbolic links below it
+    /// are not followed.
+    public static void syncTree(Path directory) throws IOException, InterruptedException {
+        Path real = directory.toRealPath();
+        syncAll(real);
+        sync(parent(real));
+    }
+
+    private static void syncAll(Path path) throws IOException, InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        try {
+            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+                    for (Path entry : entries) {
+                        syncAll(entry);
+                    }
+                }
+                sync(path);
+            } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                sync(path);
+            }
+        } catch (AccessDeniedException | NoSuchFileException e) {
+            // It belongs to another user, as lost+found does, or it was temporary.
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("could not list " + path, e);
+        }
+    }
+}
