@@ -2,6 +2,7 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Timestamps;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.LocalPostgres;
@@ -181,6 +182,10 @@ public final class StatusJson {
         if (status.postgres() instanceof LocalPostgres.Standby standby
                 && standby.isReplayingOwn()) {
             result.put(MemberReport.REPLAYING, true);
+        }
+        List<String> identifiers = UpgradeIdentifiers.of(status.view(), status.systemId());
+        if (!identifiers.isEmpty()) {
+            result.put("upgrade_system_identifiers", identifiers);
         }
         if (status.lineage().isKnown()) {
             result.put(MemberStatus.LINEAGE, status.lineage().toString());
