@@ -6,6 +6,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.policy.Decision;
@@ -86,11 +87,19 @@ public final class Votes {
         Set<Peer> voters =
                 Candidates.allKnownPeers(d, view).values().stream()
                         .filter(p -> list.includes(p.name()))
-                        .filter(p -> !(d.answerOf(p.name()) instanceof PeerAnswer.Silent))
+                        .filter(p ->
+                                !(d.answerOf(p.name()) instanceof PeerAnswer.Silent)
+                                        || hasOnlyAnAgent(view.member(p.name())))
                         .collect(Collectors.toSet());
         LeaseState.asks(d);
         return d.said(
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
+    }
+
+    /// A member whose server does not run, such as the held standby of a major upgrade, reports no
+    /// position but can vote.
+    private static boolean hasOnlyAnAgent(@Nullable MemberStatus member) {
+        return member != null && !member.isRunning();
     }
 
     /// All votes must be binding at the same time, so they must arrive quickly.
