@@ -284,8 +284,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             RaftSettings settings = group.settings(2);
             RaftDirectory.open(settings.dataDir(), group.address(2)).close();
-            Path nowhere = folder().resolve("missing").resolve("file");
-            Files.createSymbolicLink(group.directory(2).resolve("joining"), nowhere);
+            assertThat(group.directory(2).toFile().setWritable(false)).isTrue();
             CountDownLatch broken = new CountDownLatch(1);
             Network network = new Network(GroupSecret.of(settings.password()), null);
             try (RaftNode _ = RaftNode.open(settings, network, RaftGroup.TIME, broken::countDown)) {
