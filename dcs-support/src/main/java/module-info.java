@@ -14,8 +14,4 @@ module io.tamada.dcs {
     exports io.tamada.dcs.peer to
             io.tamada.client,
             io.tamada.rest;
-    exports io.tamada.dcs.upgrade to
-            io.tamada.client,
-            io.tamada.node,
-            io.tamada.pg;
 }

@@ -29,6 +29,8 @@ module io.tamada.ha {
             io.tamada.dcs;
     exports io.tamada.ha.policy.sync to
             io.tamada.dcs;
+    exports io.tamada.ha.policy.upgrade to
+            io.tamada.dcs;
     exports io.tamada.ha.port;
     exports io.tamada.ha.reconcile;
     exports io.tamada.ha.storage to
@@ -36,6 +38,12 @@ module io.tamada.ha {
             io.tamada.node,
             io.tamada.pg;
     exports io.tamada.ha.time;
+    exports io.tamada.ha.upgrade to
+            io.tamada.client,
+            io.tamada.dcs,
+            io.tamada.node,
+            io.tamada.pg,
+            io.tamada.simulator;
 
     uses io.tamada.ha.dcs.DcsProvider;
 }

@@ -81,27 +81,30 @@ class ArchitectureTest {
     /// `io.tamada.ha`, what users touch: the agent, and the plain values that go in and out of it,
     /// which the two inner packages therefore know as well.
     private static final Map<String, Set<String>> PACKAGES =
-            Map.of(
-                    "model",
-                    Set.of(),
-                    "time",
-                    Set.of("model"),
-                    "dcs",
-                    Set.of("model", "time"),
-                    "port",
-                    Set.of("model", "time", "dcs"),
-                    "reconcile",
-                    Set.of("model", "time"),
-                    "storage",
-                    Set.of("model"),
-                    "health",
-                    Set.of("model"),
-                    "policy",
-                    Set.of("model", "time", "dcs", "port", "health", ""),
-                    "runtime",
-                    Set.of("model", "time", "dcs", "port", "reconcile", "policy", ""),
-                    "",
-                    Set.of("model", "time", "dcs", "port", "policy", "runtime"));
+            Map.ofEntries(
+                    Map.entry("model", Set.of()),
+                    Map.entry("time", Set.of("model")),
+                    Map.entry("dcs", Set.of("model", "time")),
+                    Map.entry("port", Set.of("model", "time", "dcs")),
+                    Map.entry("reconcile", Set.of("model", "time")),
+                    Map.entry("storage", Set.of("model")),
+                    Map.entry("health", Set.of("model")),
+                    Map.entry("upgrade", Set.of("model", "dcs", "port")),
+                    Map.entry(
+                            "policy",
+                            Set.of("model", "time", "dcs", "port", "upgrade", "health", "")),
+                    Map.entry(
+                            "runtime",
+                            Set.of(
+                                    "model",
+                                    "time",
+                                    "dcs",
+                                    "port",
+                                    "reconcile",
+                                    "policy",
+                                    "upgrade",
+                                    "")),
+                    Map.entry("", Set.of("model", "time", "dcs", "port", "policy", "runtime")));
 
     /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
     /// the agent.
@@ -303,7 +306,8 @@ class ArchitectureTest {
         for (String folder : List.of("ha-core", "node", "client", "agent-cli", "ctl-cli")) {
             for (Path file :
                     SourceTree.files(
-                            SourceTree.TOP.resolve(folder + "/src/main/java"), _ -> true)) {
+                            SourceTree.TOP.resolve(folder + "/src/main/java"),
+                            name -> !name.equals("ha-core/src/main/java/module-info.java"))) {
                 SourceTree.withoutComments(SourceTree.text(file))
                         .lines()
                         .filter(line -> backend.matcher(line).find())

@@ -49,9 +49,6 @@ class HygieneTest {
                     Map.entry(
                             "pg-manager/src/",
                             "polls processes and files that tell nobody when they change"),
-                    Map.entry(
-                            "node/src/main/java/io/tamada/node/upgrade/",
-                            "pauses between the effects of an upgrade, whose rules are pure"),
                     Map.entry("jdbc/src/main/", "runs on Java 17, without the core and its clocks"),
                     Map.entry("dev/", "programs that watch a cluster from outside"),
                     Map.entry("examples/", "programs of strangers, who have no ports for clocks"));

@@ -11,6 +11,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
 import io.tamada.node.upgrade.LocalServer;
 import io.tamada.pg.ConfigurationCheck;
+import io.tamada.pg.PostgresManager;
 import io.tamada.rest.ConfigService;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,16 @@ record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, Dynami
 
     private ConfigurationCheck ownCheck(ClusterSettings cluster) throws InterruptedException {
         try {
-            return server.manager().check(live.candidate(cluster), cluster);
+            PostgresManager manager = server.manager();
+            if (manager == null) {
+                return new ConfigurationCheck(
+                        List.of(),
+                        List.of(),
+                        List.of(
+                                "not tried on this member, because a major upgrade is replacing its data"),
+                        PendingRestart.NONE);
+            }
+            return manager.check(live.candidate(cluster), cluster);
         } catch (IllegalArgumentException e) {
             return new ConfigurationCheck(
                     List.of(Errors.text(e) + "; the whole postgresql section would be ignored"),
@@ -80,7 +90,8 @@ record ConfigRequests(HaNode node, LiveSettings live, LocalServer server, Dynami
     void awaitReload(Duration atMost) throws InterruptedException {
         Deadline by = Deadline.after(node.time(), atMost);
         var _ = node.freshStatus(atMost);
-        if (server.manager().awaitConfigured(by)) {
+        PostgresManager manager = server.manager();
+        if (manager != null && manager.awaitConfigured(by)) {
             var _ = node.freshStatus(by.remaining());
         }
     }

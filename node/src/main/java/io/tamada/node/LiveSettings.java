@@ -2,6 +2,7 @@ package io.tamada.node;
 
 import io.tamada.citus.CitusSettings;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -11,7 +12,6 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.RelayedPostgres;
 import io.tamada.ha.time.Deadline;
-import io.tamada.node.upgrade.UpgradableAgent;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.RestSettings;
@@ -30,7 +30,7 @@ final class LiveSettings {
     private volatile LocalConfiguration given;
 
     private volatile LocalConfiguration local;
-    private volatile @Nullable UpgradableAgent agent;
+    private volatile @Nullable HaAgent agent;
     private volatile @Nullable MemberSettings lastMember;
     private volatile Function<PostgresSettings, String> address = PostgresSettings::connUrl;
     private @Nullable Inputs lastInputs;
@@ -57,7 +57,7 @@ final class LiveSettings {
         local = UpgradedPrograms.applied(changed);
     }
 
-    /// Called when a major upgrade or its rollback has replaced the data.
+    /// Called when a major upgrade or its rollback may have replaced the data.
     synchronized void choosePrograms() {
         use(given);
     }
@@ -70,14 +70,20 @@ final class LiveSettings {
                 own.document().section("postgresql"));
     }
 
+    /// Returns the agent's dynamic configuration, or this one before the agent exists.
+    ClusterSettings cluster(ClusterSettings initial) {
+        HaAgent running = agent;
+        return running == null ? initial : running.status().settings();
+    }
+
     /// Returns the agent's last view of the cluster; null before the first.
     @Nullable ClusterView view() {
-        UpgradableAgent running = agent;
+        HaAgent running = agent;
         return running == null ? null : running.status().view();
     }
 
     /// Sets the agent to notify when the dynamic configuration changes the member settings.
-    void follow(UpgradableAgent running) {
+    void follow(HaAgent running) {
         agent = running;
     }
 
@@ -130,7 +136,7 @@ final class LiveSettings {
     @Nullable PostgresSettings effective(ClusterSettings cluster) {
         try {
             PostgresSettings settings = postgres(cluster);
-            UpgradableAgent running = agent;
+            HaAgent running = agent;
             MemberSettings before = lastMember;
             MemberSettings member =
                     member(settings, RestSettings.of(local.document().section("restapi")));
@@ -152,11 +158,15 @@ final class LiveSettings {
         }
     }
 
+    /// Takes the member's address from this manager.
+    void addressBy(PostgresManager manager) {
+        address = manager::connUrl;
+    }
+
     /// Returns a control that makes the member's address follow the running server after each
     /// probe.
-    PostgresControl addressedBy(PostgresManager manager) {
-        address = manager::connUrl;
-        return new RelayedPostgres(manager) {
+    PostgresControl addressing(PostgresControl postgres) {
+        return new RelayedPostgres(postgres) {
             @Override
             public LocalPostgres look(Deadline by) throws InterruptedException {
                 LocalPostgres seen = super.look(by);
@@ -167,7 +177,7 @@ final class LiveSettings {
     }
 
     private synchronized void updateAddress() {
-        UpgradableAgent running = agent;
+        HaAgent running = agent;
         MemberSettings before = lastMember;
         Inputs inputs = lastInputs;
         if (running != null

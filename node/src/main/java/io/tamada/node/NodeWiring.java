@@ -25,8 +25,7 @@ import io.tamada.node.log.Redactor;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.upgrade.LocalServer;
-import io.tamada.node.upgrade.MemberParts;
-import io.tamada.node.upgrade.UpgradableAgent;
+import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.upgrade.LocalUpgrade;
@@ -105,18 +104,19 @@ final class NodeWiring {
         RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
 
         SwappablePeers peers = added(ofAgent, new SwappablePeers(peers(local)));
-        LocalServer server =
-                new LocalServer(cluster -> manager(live, cluster), settings, live::choosePrograms);
-        ofAgent.add(server::forget);
-        PostgresManager postgres = server.manager();
+        LocalServer server = new LocalServer(() -> manager(live, live.cluster(settings)));
+        ofAgent.add(server::detach);
+        PostgresManager postgres = server.attach();
         LocalUpgrade disk =
                 new LocalUpgrade(
                         local.scope(),
                         local.name(),
                         first.dataDir(),
-                        () -> live.section(server.settings()));
+                        () -> live.section(live.cluster(settings)));
         if (disk.stage().isSettled()) {
             refuseUnusable(postgres);
+        } else if (!disk.stage().isWhole()) {
+            server.detach();
         }
         CompletableFuture<Boolean> duplicate = new CompletableFuture<>();
         DistributedConfigStore store =
@@ -144,38 +144,25 @@ final class NodeWiring {
             parts.add(citus);
         }
 
-        String software = "tamada " + ProductVersion.OWN;
-        MemberParts.Engines engines =
-                (manager, cluster) -> {
-                    PostgresControl lent = LocalServer.lent(live.addressedBy(manager));
-                    PostgresControl control = citus == null ? lent : citus.over(lent);
-                    return HaAgent.builder()
-                            .scope(local.scope())
-                            .member(
-                                    live.member(
-                                            live.postgres(cluster),
-                                            RestSettings.of(
-                                                    live.local().document().section("restapi"))))
-                            .postgres(poolers == null ? control : poolers.over(control))
-                            .problems(poolers == null ? List::of : poolers::problems)
-                            .time(time)
-                            .journal(journal == null ? JournalSink.NONE : journal)
-                            .config(cluster.document())
-                            .software(software);
-                };
-        UpgradableAgent agent =
-                new UpgradableAgent(
-                        new MemberParts(
-                                local.name(),
-                                store,
-                                peers,
-                                watchdog,
-                                time,
-                                software,
-                                disk,
-                                server,
-                                poolers,
-                                engines));
+        PostgresControl addressed = live.addressing(server.control());
+        PostgresControl control = citus == null ? addressed : citus.over(addressed);
+        UpgradablePostgres upgradable =
+                new UpgradablePostgres(
+                        poolers == null ? control : poolers.over(control), server, disk);
+        HaAgent agent =
+                HaAgent.builder()
+                        .scope(local.scope())
+                        .member(live.member(postgresSettings, restSettings))
+                        .store(store)
+                        .postgres(upgradable)
+                        .peers(peers)
+                        .watchdog(watchdog)
+                        .problems(poolers == null ? List::of : poolers::problems)
+                        .time(time)
+                        .journal(journal == null ? JournalSink.NONE : journal)
+                        .config(dynamic)
+                        .software("tamada " + ProductVersion.OWN)
+                        .build();
         Reloaded everywhere =
                 next -> {
                     host.configure(next);
@@ -191,6 +178,7 @@ final class NodeWiring {
                         reader,
                         live,
                         agent,
+                        upgradable,
                         peers,
                         host,
                         new ConfigRequests(agent, live, server, cache),
@@ -208,13 +196,17 @@ final class NodeWiring {
         }
         cache.follow(agent);
         running.start(duplicate, parts);
+        Thread.ofVirtual().name("tamada-tidy").start(upgradable::tidy);
         return running;
     }
 
     private PostgresManager manager(LiveSettings live, ClusterSettings cluster) {
+        live.choosePrograms();
         PostgresManager manager =
                 new PostgresManager(live.postgres(cluster), time, live::effective);
         manager.useMembers(() -> ConfigRequests.connUrls(live.view()));
+        manager.expect(cluster);
+        live.addressBy(manager);
         return manager;
     }
 

@@ -4,9 +4,10 @@ import io.tamada.citus.Citus;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.pooler.Poolers;
-import io.tamada.node.upgrade.UpgradableAgent;
+import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,8 @@ final class RunningNode implements HostProgram {
 
     private final ConfigurationReader reader;
     private final LiveSettings live;
-    private final UpgradableAgent agent;
+    private final HaAgent agent;
+    private final UpgradablePostgres postgres;
     private final SwappablePeers peers;
     private final NodeHost host;
     private final ConfigRequests configs;
@@ -54,7 +57,8 @@ final class RunningNode implements HostProgram {
     RunningNode(
             ConfigurationReader reader,
             LiveSettings live,
-            UpgradableAgent agent,
+            HaAgent agent,
+            UpgradablePostgres postgres,
             SwappablePeers peers,
             NodeHost host,
             ConfigRequests configs,
@@ -65,6 +69,7 @@ final class RunningNode implements HostProgram {
         this.reader = reader;
         this.live = live;
         this.agent = agent;
+        this.postgres = postgres;
         this.peers = peers;
         this.host = host;
         this.configs = configs;
@@ -72,7 +77,7 @@ final class RunningNode implements HostProgram {
         this.citus = citus;
     }
 
-    UpgradableAgent agent() {
+    HaAgent agent() {
         return agent;
     }
 
@@ -93,8 +98,7 @@ final class RunningNode implements HostProgram {
     ///
     /// @param duplicate completes when another agent has this member's name
     /// @param parts closed after the agent has terminated
-    void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts)
-            throws InterruptedException {
+    void start(CompletableFuture<Boolean> duplicate, List<AutoCloseable> parts) {
         var _ = duplicate.thenRun(this::refuseDuplicate);
         var _ =
                 agent.ended()
@@ -286,15 +290,19 @@ final class RunningNode implements HostProgram {
 
     @Override
     public Map<String, Object> checkUpgrade(String binDir) throws InterruptedException {
-        return citus == null ? agent.check(Path.of(binDir).normalize()).document() : Map.of();
+        return citus == null
+                ? postgres.check(Path.of(binDir).normalize(), agent.status()).document()
+                : Map.of();
     }
 
     @Override
     public Map<String, Object> upgradeFacts() throws InterruptedException {
         String binDir = UpgradedPrograms.instead(live.given());
-        return binDir == null
-                ? Map.of("way_back", agent.isWayBack())
-                : Map.of("way_back", agent.isWayBack(), "bin_dir", binDir);
+        Map<String, Object> facts = new TreeMap<>(postgres.offer(agent.status()).document());
+        if (binDir != null) {
+            facts.put("bin_dir", binDir);
+        }
+        return facts;
     }
 
     @Override

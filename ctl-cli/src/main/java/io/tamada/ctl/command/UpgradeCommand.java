@@ -64,8 +64,17 @@ final class UpgradeCommand extends CtlCommand {
     @Option(names = "--rollback", description = "Return to the old version.")
     private boolean rollback;
 
-    @Option(names = "--finish", description = "Upgrade the held standby and delete the old data.")
+    @Option(
+            names = "--finish",
+            description =
+                    "Upgrade the held standby and delete the old data, or give up a rollback whose standby is lost.")
     private boolean finish;
+
+    @Option(
+            names = "--assume-stopped",
+            description =
+                    "With --rollback or --finish after a pause: you have made sure that the servers of absent members are stopped.")
+    private boolean assumeStopped;
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
@@ -83,10 +92,14 @@ final class UpgradeCommand extends CtlCommand {
         if (binDir == null && (check || noHold || held != null)) {
             throw new CtlError("--check, --hold and --no-hold need --bin-dir");
         }
+        if (assumeStopped && !rollback && !finish) {
+            throw new CtlError("--assume-stopped needs --rollback or --finish");
+        }
         if (noHold && held != null) {
             throw new CtlError("--hold and --no-hold exclude each other");
         }
-        MajorUpgrade upgrade = new MajorUpgrade(ctl.timedAccess(ctl.open(cluster, null)));
+        MajorUpgrade upgrade =
+                new MajorUpgrade(ctl.timedAccess(ctl.open(cluster, null)), assumeStopped);
         if (binDir != null) {
             return upgrade(upgrade, new UpgradeOptions(binDir, !noHold, held));
         }
@@ -99,8 +112,17 @@ final class UpgradeCommand extends CtlCommand {
             return Outcome.DONE;
         }
         if (finish) {
-            upgrade.checkFinish();
-            confirm("Delete the data of the old version? There is no rollback afterwards.");
+            Optional<String> resumes = upgrade.checkFinish();
+            resumes.ifPresent(name ->
+                    console()
+                            .line(
+                                    "This gives up the rollback, and DISCARDS what the old version has written since. "
+                                            + name
+                                            + " becomes the primary with the upgraded data."));
+            confirm(
+                    resumes.isPresent()
+                            ? "Continue with the new version?"
+                            : "Delete the data of the old version? There is no rollback afterwards.");
             return report(upgrade.finish());
         }
         Optional<String> successor = upgrade.checkRollback();

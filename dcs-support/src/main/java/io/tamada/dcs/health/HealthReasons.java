@@ -1,7 +1,6 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.ClusterHealth.Reason;
-import io.tamada.dcs.upgrade.UpgradeRecord;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.model.AlarmCode;
@@ -10,6 +9,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.tamada.dcs.peer;
 
-import io.tamada.dcs.upgrade.UpgradeCodec;
-import io.tamada.dcs.upgrade.UpgradeRecord;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,9 @@ public final class UpgradeIdentifiers {
         SystemId before = record.plan().oldId();
         SystemId after = record.newId();
         boolean upgraded =
-                record.phase().isUpgraded() || record.phase() == UpgradeRecord.Phase.OPENING;
+                record.phase().isUpgraded()
+                        || record.phase() == UpgradeRecord.Phase.OPENING
+                        || record.phase() == UpgradeRecord.Phase.RESUMING;
         if (!own.equals(upgraded ? after : before)) {
             return List.of();
         }

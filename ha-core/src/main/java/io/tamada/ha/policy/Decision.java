@@ -8,6 +8,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.SlotPlan;
+import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public sealed interface Decision {
                     Compare _,
                     Begin _,
                     Cancel _,
+                    BeginStep _,
+                    CancelStep _,
                     Fence _,
                     Answer _,
                     Exit _ ->
@@ -88,6 +91,12 @@ public sealed interface Decision {
 
     /// Cancel the running task.
     record Cancel(Rule rule) implements Decision {}
+
+    /// Start a step of a major upgrade in the background.
+    record BeginStep(Rule rule, UpgradeStep step) implements Decision {}
+
+    /// Cancel the running step of a major upgrade.
+    record CancelStep(Rule rule) implements Decision {}
 
     /// Stop accepting writes immediately, by force if necessary, even while a task is running.
     record Fence(Rule rule) implements Decision {}

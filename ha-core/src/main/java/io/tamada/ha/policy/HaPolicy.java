@@ -25,6 +25,7 @@ import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.policy.recovery.RecoveryRules;
 import io.tamada.ha.policy.standby.FollowerRules;
+import io.tamada.ha.policy.upgrade.UpgradeRules;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,10 @@ public final class HaPolicy {
     public Step decide(Observation seen) {
         DecisionContext d = new DecisionContext(seen);
         PolicyStateUpdater.update(d);
+        Decision upgrade = UpgradeRules.instead(d);
+        if (upgrade != null) {
+            return d.step(upgrade instanceof Decision.Hold hold ? shortened(d, hold) : upgrade);
+        }
         Situation situation = Situation.of(seen);
         Decision decision = Pause.enforced(d, decide(d, situation));
         if (!(decision instanceof Decision.Hold hold)) {
@@ -53,12 +58,16 @@ public final class HaPolicy {
         if (routine != null) {
             return d.step(Pause.enforced(d, routine));
         }
+        Decision beside = UpgradeRules.beside(d, hold);
+        if (!(beside instanceof Decision.Hold sooner)) {
+            return d.step(beside);
+        }
         Waits.holds(d, hold.rule());
         Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
             d.warn("ALARM: " + lacking.text());
         }
-        return d.step(shortened(d, hold));
+        return d.step(shortened(d, sooner));
     }
 
     private static Decision decide(DecisionContext d, Situation situation) {

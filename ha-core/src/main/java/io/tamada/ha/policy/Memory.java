@@ -5,6 +5,7 @@ import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.bootstrap.BootstrapState;
 import io.tamada.ha.policy.election.ClusterState;
+import io.tamada.ha.policy.election.DcsMemory;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.leader.LeaderState;
 import io.tamada.ha.policy.leader.SteppingDown;
@@ -14,6 +15,8 @@ import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.policy.standby.StandbyState;
 import io.tamada.ha.policy.sync.ReplicationState;
+import io.tamada.ha.policy.upgrade.UpgradeState;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the policy carries between HA cycles, one record per concern. Only the file of
@@ -34,7 +37,8 @@ public record Memory(
         FailsafeListState failsafeList,
         LeaderState leader,
         ReplicationState replication,
-        @Nullable SteppingDown steppingDown) {
+        @Nullable SteppingDown steppingDown,
+        UpgradeState upgrade) {
 
     public static final Memory EMPTY =
             new Memory(
@@ -51,7 +55,13 @@ public record Memory(
                     FailsafeListState.NONE,
                     LeaderState.NONE,
                     ReplicationState.NONE,
-                    null);
+                    null,
+                    UpgradeState.NONE);
+
+    public Memory {
+        // Journals of earlier releases do not have this.
+        upgrade = Objects.requireNonNullElse(upgrade, UpgradeState.NONE);
+    }
 
     /// Returns a copy that causes the PostgreSQL configuration to be rewritten.
     public Memory withoutConfiguration() {
@@ -76,6 +86,7 @@ public record Memory(
         public LeaderState leader;
         public ReplicationState replication;
         public @Nullable SteppingDown steppingDown;
+        public UpgradeState upgrade;
 
         Draft(Memory from) {
             agent = from.agent;
@@ -92,6 +103,23 @@ public record Memory(
             leader = from.leader;
             replication = from.replication;
             steppingDown = from.steppingDown;
+            upgrade = from.upgrade;
+        }
+
+        /// Forgets the local data and the cluster's WAL, which a major upgrade replaces. What is
+        /// known about leases and failsafe consent stays.
+        public void forgetData() {
+            AgentState.configured(this, null);
+            waits = WaitState.NONE;
+            requests = RequestState.NONE;
+            cluster = new ClusterState(null, DcsMemory.NONE, cluster.heartbeat(), null);
+            start = StartState.NONE;
+            rewind = EMPTY.rewind;
+            standby = StandbyState.NONE;
+            election = ElectionState.NONE;
+            leader = LeaderState.NONE;
+            replication = ReplicationState.NONE;
+            steppingDown = null;
         }
 
         Memory build() {
@@ -109,7 +137,8 @@ public record Memory(
                     failsafeList,
                     leader,
                     replication,
-                    steppingDown);
+                    steppingDown,
+                    upgrade);
         }
     }
 }

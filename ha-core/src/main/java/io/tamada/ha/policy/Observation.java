@@ -14,6 +14,7 @@ import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// @param missingWal WAL that a standby needs and its upstream has removed; null if none is known
 /// @param data other properties of the data directory
 /// @param origin what is stored with the data about its timeline; null for nothing
+/// @param upgrade the state of a major upgrade
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
@@ -60,6 +62,7 @@ public record Observation(
         @Nullable MissingWal missingWal,
         DataFacts data,
         @Nullable TimelineOrigin origin,
+        UpgradeView upgrade,
         ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
@@ -73,9 +76,10 @@ public record Observation(
         // Journals of earlier releases do not have these.
         data = Objects.requireNonNullElse(data, DataFacts.NONE);
         health = Objects.requireNonNullElse(health, ServerHealth.UNKNOWN);
+        upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
-    /// Creates an observation without a [TimelineOrigin].
+    /// Creates an observation without a [TimelineOrigin] and a major upgrade.
     public Observation(
             MemberSettings me,
             ClusterSettings settings,
@@ -114,6 +118,7 @@ public record Observation(
                 missingWal,
                 data,
                 null,
+                UpgradeView.NONE,
                 health,
                 ping,
                 leaving,

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.upgrade.UpgradeTask;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Objects;
@@ -261,6 +262,37 @@ public enum Rule {
     LEAVE("shutting down"),
     LEAVE_RUNNING("shutting down while the cluster is paused: PostgreSQL keeps running"),
 
+    MAJOR_UPGRADE(Topic.MAJOR_UPGRADE, "major upgrade: %s"),
+    UPGRADE_PREPARE(UpgradeTask.PREPARE),
+    UPGRADE_PARK(UpgradeTask.PARK),
+    UPGRADE_CONVERT(UpgradeTask.CONVERT),
+    UPGRADE_LINK(UpgradeTask.LINK),
+    UPGRADE_SET_ASIDE(UpgradeTask.SET_ASIDE),
+    UPGRADE_SWAP(UpgradeTask.SWAP),
+    UPGRADE_ANNOUNCE(UpgradeTask.ANNOUNCE),
+    UPGRADE_JOIN(UpgradeTask.JOIN),
+    UPGRADE_COMMIT(UpgradeTask.COMMIT),
+    UPGRADE_FREE(UpgradeTask.FREE),
+    UPGRADE_ANALYZE(UpgradeTask.ANALYZE),
+    UPGRADE_CLEAN_UP(UpgradeTask.CLEAN_UP),
+    UPGRADE_DISCARD(UpgradeTask.DISCARD),
+    UPGRADE_RESTORE(UpgradeTask.RESTORE),
+    UPGRADE_RECOVER(UpgradeTask.RECOVER),
+    UPGRADE_FORGET(UpgradeTask.FORGET),
+    UPGRADE_CANCELS("Major upgrade: cancelling %s"),
+    UPGRADE_STOPS_OLD("Major upgrade: stopping the old server"),
+    UPGRADE_STOPS("Major upgrade: stopping the server for a change of version"),
+    UPGRADE_ACQUIRES("Major upgrade: acquiring the leader lease"),
+    UPGRADE_RELEASES("Major upgrade: giving up the leader lease"),
+    UPGRADE_SWITCHES_KEY("Major upgrade: changing the keys in the DCS (%s)"),
+    UPGRADE_STARTS_PRIMARY("Major upgrade: starting the new primary"),
+    UPGRADE_STARTS_SUCCESSOR("Major upgrade: starting the successor as a standby"),
+    UPGRADE_PROMOTES("Major upgrade: promoting the successor"),
+    UPGRADE_ADVANCES("Major upgrade: entering the phase %s"),
+    UPGRADE_REPORTS("Major upgrade: recording %s"),
+    UPGRADE_ABANDONED("Major upgrade: rolling back without loss: %s"),
+    UPGRADE_RESUMES_FAILOVER("Major upgrade: resuming the failover policy"),
+
     NO_PROGRESS(Topic.A_BUG, "too many decisions in one HA cycle: starting a new cycle");
 
     /// The subject of a rule, and its section in the decision table.
@@ -279,6 +311,7 @@ public enum Rule {
         THE_STORE_IS_SILENT("DCS unreachable"),
         OPERATORS_REQUESTS("Operator requests"),
         THE_AGENT_ENDS("Agent shutdown"),
+        MAJOR_UPGRADE("Major upgrade"),
         A_BUG("Internal errors");
 
         private final String title;
@@ -295,6 +328,10 @@ public enum Rule {
     private final @Nullable Topic begins;
     private final String label = name().toLowerCase(Locale.ROOT);
     private final String sentence;
+
+    Rule(UpgradeTask task) {
+        this("Major upgrade: " + task.title());
+    }
 
     Rule(String sentence) {
         this(null, sentence);

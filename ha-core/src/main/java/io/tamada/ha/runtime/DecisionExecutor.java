@@ -27,6 +27,7 @@ import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,7 +65,10 @@ final class DecisionExecutor {
         Outcome outcome = Outcome.NONE;
         switch (decision) {
             case Decision.AskPeers(_, var asked) ->
-                    evidence = evidence.withPeers(context.peers().ask(asked, peers(seen)));
+                    evidence =
+                            evidence.withPeers(
+                                    observer.upgrades()
+                                            .hearing(context.peers().ask(asked, peers(seen))));
             case Decision.AskConsent ask -> evidence = evidence.withConsents(consents(ask, seen));
             case Decision.AskVotes ask -> evidence = evidence.withConsents(votes(ask, seen));
             case Decision.Compare(_, Upstream source) -> {
@@ -78,6 +82,8 @@ final class DecisionExecutor {
             }
             case Decision.Begin begin -> begin(begin);
             case Decision.Cancel _ -> tasks.cancel();
+            case Decision.BeginStep(_, UpgradeStep step) -> tasks.beginStep(step);
+            case Decision.CancelStep _ -> tasks.cancelStep();
             case Decision.Fence _ -> outcome = fence();
             case Decision.Guard(_, boolean on) -> outcome = new Outcome.OfGuard(guard(on, seen));
             case Decision.Answer(_, long id, var answer) -> requests.answer(id, answer);

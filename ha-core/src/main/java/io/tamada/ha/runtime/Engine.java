@@ -205,6 +205,7 @@ public final class Engine {
             renewer.interrupt();
         }
         tasks.cancel();
+        tasks.cancelStep();
         requests.refuseAll("the agent is shutting down");
         awaitTask();
         close(context.watchdog()::close);
@@ -220,6 +221,7 @@ public final class Engine {
     private void awaitTask() {
         try {
             var _ = tasks.awaitEnd(TASK_ENDS);
+            var _ = tasks.awaitStep(TASK_ENDS);
         } catch (InterruptedException _) {
             // Interrupted again: terminate without waiting.
         }
@@ -338,7 +340,9 @@ public final class Engine {
     ///
     /// @return null if consent is given; otherwise the reason for refusal
     public @Nullable String promise(FailsafePing ping, Duration lasts) {
-        return voteState.promise(ping, lasts);
+        return observer.upgrades().isTakeover()
+                ? "all servers stop for a change of the major version"
+                : voteState.promise(ping, lasts);
     }
 
     /// Votes for a candidate.

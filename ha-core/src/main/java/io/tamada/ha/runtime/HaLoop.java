@@ -109,6 +109,7 @@ final class HaLoop {
                 requests.ended(ended.task(), ended.result());
                 statusPublisher.taskEnded(ended);
             }
+            tasks.forgetStep(seen.upgrade().step());
             log.decided(seen, step);
             switch (step.decision()) {
                 case Decision.Hold(_, Duration atMost) -> {
@@ -129,6 +130,8 @@ final class HaLoop {
                         Decision.Operate _,
                         Decision.Begin _,
                         Decision.Cancel _,
+                        Decision.BeginStep _,
+                        Decision.CancelStep _,
                         Decision.Fence _,
                         Decision.Guard _,
                         Decision.Answer _ ->

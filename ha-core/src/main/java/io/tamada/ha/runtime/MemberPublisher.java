@@ -8,6 +8,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -105,7 +106,10 @@ final class MemberPublisher {
                 .position(null)
                 .received(null)
                 .replayed(null)
-                .extra(status.extra().patched(NO_PROGRESS))
+                .extra(
+                        status.state().equals(PostgresState.STOPPED.text())
+                                ? status.extra()
+                                : status.extra().patched(NO_PROGRESS))
                 .build();
     }
 

@@ -21,6 +21,7 @@ import io.tamada.ha.policy.lease.WriteAuthority;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -39,6 +40,7 @@ final class Observer {
     private final TaskSlot tasks;
     private final Requests requests;
     private final FailsafeVoteState voteState;
+    private final UpgradeObserver upgrades;
 
     private volatile MemberSettings me;
     private volatile boolean leaving;
@@ -67,6 +69,7 @@ final class Observer {
         this.tasks = tasks;
         this.requests = requests;
         this.voteState = voteState;
+        this.upgrades = new UpgradeObserver(context);
         this.deadlines = new Deadlines(context.time(), this::expiryNanos);
         this.ownConfig = context.ownConfig();
         this.settings = ClusterSettings.of(ownConfig);
@@ -101,10 +104,7 @@ final class Observer {
         Deadline by = deadlines.store(settings);
         long asked = context.time().nanos();
         switch (bypassCache ? context.store().read(by) : context.store().readRecent(by)) {
-            case ReadResult.Seen(ClusterView view) -> {
-                store = new StoreAnswer.Seen(view);
-                seen(view, asked);
-            }
+            case ReadResult.Seen(ClusterView view) -> seen(view, asked);
             case ReadResult.Unknown(String problem) -> markDcsUnreachable(problem);
         }
     }
@@ -116,7 +116,9 @@ final class Observer {
         confirmed = true;
     }
 
-    private void seen(ClusterView view, long asked) {
+    private void seen(ClusterView stored, long asked) {
+        ClusterView view = upgrades.seeing(stored);
+        store = new StoreAnswer.Seen(view);
         lastView = view;
         context.peers().expectCluster(context.scope(), view);
         lastViewNanos = asked;
@@ -131,14 +133,23 @@ final class Observer {
     Observation observe(Memory memory, Evidence evidence) throws InterruptedException {
         // Read the task first, so that a probe after its end sees its effects.
         TaskView task = tasks.view();
-        if (postgresStale || task instanceof TaskView.Ended) {
+        UpgradeView.Run step = tasks.step();
+        if (postgresStale
+                || task instanceof TaskView.Ended
+                || (step != null && step.result() != null)) {
             if (store instanceof StoreAnswer.Seen(ClusterView view)) {
                 context.postgres().expectSystemId(view.systemId());
-                context.postgres().expectTimelines(Timelines.ofCluster(view, settings));
+                context.postgres()
+                        .expectTimelines(
+                                memory.upgrade().suspended()
+                                        ? Set.of()
+                                        : Timelines.ofCluster(view, settings));
             }
             postgres = context.postgres().look(deadlines.probe(settings));
             postgresStale = false;
         }
+        UpgradeView upgrade =
+                upgrades.observe(step, task, postgres, store instanceof StoreAnswer.Seen);
         // Read the clock before the promises, so that any promise missing here has a later
         // timestamp.
         long now = context.time().nanos();
@@ -160,6 +171,7 @@ final class Observer {
                         context.postgres().missingWal(),
                         context.postgres().dataFacts(),
                         context.postgres().timelineOrigin(),
+                        upgrade,
                         context.postgres().health(),
                         voteState.promiseToAnother(),
                         leaving,
@@ -167,7 +179,7 @@ final class Observer {
                         memory,
                         now,
                         context.time().wall());
-        TimelineOrigin origin = Origins.toStore(seen);
+        TimelineOrigin origin = upgrade.suspendsFailover() ? null : Origins.toStore(seen);
         if (origin != null) {
             context.postgres().storeTimelineOrigin(origin);
         }
@@ -191,9 +203,7 @@ final class Observer {
     /// Updates the view after this member's own write was applied.
     void updateView(UnaryOperator<ClusterView> change) {
         if (store instanceof StoreAnswer.Seen(ClusterView view)) {
-            ClusterView next = change.apply(view);
-            store = new StoreAnswer.Seen(next);
-            seen(next, lastViewNanos);
+            seen(change.apply(view), lastViewNanos);
         }
     }
 
@@ -235,6 +245,10 @@ final class Observer {
 
     boolean isLeaving() {
         return leaving;
+    }
+
+    UpgradeObserver upgrades() {
+        return upgrades;
     }
 
     Deadlines deadlines() {

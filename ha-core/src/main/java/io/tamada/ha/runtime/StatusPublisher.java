@@ -11,6 +11,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
@@ -36,6 +37,7 @@ import io.tamada.ha.policy.recovery.Problems;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,7 +207,7 @@ final class StatusPublisher {
                 && !DuplicateName.isTaken(seen)) {
             var timings = seen.settings().timings();
             publisher.publish(
-                    DuplicateName.isForeign(seen)
+                    DuplicateName.isForeign(seen) || hasUnpublishedUpgrade(seen)
                             ? view.toBuilder().withoutMember(context.name()).build()
                             : view,
                     member(now, seen, step.memory()),
@@ -218,6 +220,20 @@ final class StatusPublisher {
         }
     }
 
+    /// Positions are published once per `loop_wait`, but an upgrade waits for the one that shows
+    /// its first commit.
+    private static boolean hasUnpublishedUpgrade(Observation seen) {
+        UpgradeRecord record = seen.upgrade().record();
+        MemberStatus key = seen.viewOrEmpty().member(seen.me().name());
+        return record != null
+                && record.phase() == UpgradeRecord.Phase.UPGRADED
+                && key != null
+                && seen.upgrade().hasNewVersion()
+                && seen.postgres() instanceof LocalPostgres.Standby standby
+                && record.isReplayedAt(standby.replayed())
+                && !record.isReplayedAt(key.replayed());
+    }
+
     /// Updates the snapshot during a cycle, so that client routing changes immediately. A new
     /// primary, or one that has released its lease, has much to do before the cycle ends. Poolers
     /// and Kubernetes Services follow the member key, so a promotion is published there too.
@@ -227,7 +243,7 @@ final class StatusPublisher {
         HaStatus before = status;
         boolean leads = observer.expiryNanos() != null;
         if (leads != (before.leaseEdgeNanos() != null)
-                || !observer.postgres().getClass().equals(before.postgres().getClass())) {
+                || !shown(seen).getClass().equals(before.postgres().getClass())) {
             var end =
                     new CycleEnd(
                             before.turnAtNanos(), before.nextTurnNanos(), before.turnTimes(), null);
@@ -246,19 +262,29 @@ final class StatusPublisher {
     private record CycleEnd(
             long atNanos, long nextNanos, TurnTimes times, @Nullable String generation) {}
 
+    private LocalPostgres shown(Observation seen) {
+        return seen.upgrade().suspendsFailover()
+                ? SuspendedStatus.postgres(seen)
+                : observer.postgres();
+    }
+
     private HaStatus snapshot(Observation seen, Step step, CycleEnd last) {
         Memory memory = step.memory();
-        LocalPostgres postgres = observer.postgres();
+        boolean suspended = seen.upgrade().suspendsFailover();
+        LocalPostgres postgres = shown(seen);
         // In maintenance mode the agent does not demote a primary that an operator has stopped.
         boolean crashed = postgres instanceof LocalPostgres.Stopped stopped && stopped.crashed();
         boolean keepsRole = seen.lease() != null || (seen.settings().paused() && crashed);
         LocalPostgres.Server server = postgres.running();
-        Tags inForce = memory.standby().stream().inForce(seen.me().tags());
+        Tags inForce =
+                suspended
+                        ? SuspendedStatus.tags(seen.me().tags(), memory.upgrade())
+                        : memory.standby().stream().inForce(seen.me().tags());
         Tags tags =
                 memory.requests().syncDutyReleasedAtNanos() == null
                         ? inForce
                         : inForce.withoutSyncDuty();
-        Set<PromotionObstacle> obstacles = Obstacles.of(seen, memory);
+        Set<PromotionObstacle> obstacles = suspended ? Set.of() : Obstacles.of(seen, memory);
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();
@@ -268,6 +294,7 @@ final class StatusPublisher {
                 .filter(text -> reported.stream().noneMatch(known -> known.text().equals(text)))
                 .toList()
                 .forEach(text -> reported.add(AlarmCode.OTHER.problem(text, "")));
+        reported.addAll(memory.upgrade().problems(seen.now()));
         reported.addAll(failures.problems());
         reported.addAll(context.store().problems());
         reported.addAll(context.problems().get());
@@ -290,18 +317,22 @@ final class StatusPublisher {
                 observer.expiryNanos(),
                 memory.lease().consentUntilNanos() != 0
                         || (seen.view() == null && seen.bindingPromise() != null),
-                !obstacles.isEmpty(),
+                suspended || !obstacles.isEmpty(),
                 Alarms.text(current),
-                last.generation(),
-                task instanceof TaskView.Running(var running, _, _) ? running.title() : null,
-                tasks.detail(),
+                suspended ? null : last.generation(),
+                suspended
+                        ? "major upgrade"
+                        : task instanceof TaskView.Running(var running, _, _)
+                                ? running.title()
+                                : null,
+                suspended ? memory.upgrade().activity().text() : tasks.detail(),
                 step.decision().rule().label(),
                 step.says(),
                 last.atNanos(),
                 last.nextNanos(),
                 journal.counts(),
                 last.times(),
-                seen.data().lineage().recent(),
+                suspended && !postgres.isUp() ? Lineage.UNKNOWN : seen.data().lineage().recent(),
                 obstacles,
                 current);
     }
@@ -385,7 +416,10 @@ final class StatusPublisher {
             own.put(MemberStatus.MISSING_WAL, true);
         }
         if (now.taskDetail() != null) {
-            own.put(MemberStatus.PROGRESS, now.taskDetail());
+            own.put(
+                    MemberStatus.PROGRESS,
+                    (seen.upgrade().suspendsFailover() ? "major upgrade: " : "")
+                            + now.taskDetail());
         }
         return ConfigDocument.of(own);
     }

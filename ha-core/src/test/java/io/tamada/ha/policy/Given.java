@@ -54,6 +54,12 @@ import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeStep;
+import io.tamada.ha.upgrade.UpgradeTask;
+import io.tamada.ha.upgrade.UpgradeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -682,6 +688,7 @@ final class Given {
                 missingWal,
                 data,
                 origin,
+                new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 health,
                 ping,
                 leaving,
@@ -689,6 +696,32 @@ final class Given {
                 memory,
                 now,
                 WALL);
+    }
+
+    private LocalState local = LocalState.of(null, SYSTEM);
+    private boolean orphaned;
+    private UpgradeView.@Nullable Run step;
+
+    Given upgrade(UpgradeRecord record) {
+        return store(v -> written(v, UpgradeCodec.encode(record)));
+    }
+
+    Given local(LocalState value) {
+        local = value;
+        return this;
+    }
+
+    Given orphaned() {
+        orphaned = true;
+        return this;
+    }
+
+    /// A step of the current phase has this result; null while it runs.
+    Given step(UpgradeTask kind, @Nullable TaskResult result) {
+        step =
+                new UpgradeView.Run(
+                        new UpgradeStep(kind, UpgradeCodec.decode(view), null), false, result);
+        return this;
     }
 
     private @Nullable TimelineOrigin origin;
@@ -745,6 +778,9 @@ final class Given {
             if (task instanceof TaskView.Ended) {
                 task = TaskView.IDLE;
             }
+            if (this.step != null && this.step.result() != null) {
+                this.step = null;
+            }
             Outcome outcome = done(step.decision());
             if (outcome == null) {
                 evidence = Evidence.NONE;
@@ -761,6 +797,8 @@ final class Given {
             case Decision.Hold _,
                     Decision.Begin _,
                     Decision.Cancel _,
+                    Decision.BeginStep _,
+                    Decision.CancelStep _,
                     Decision.Fence _,
                     Decision.Answer _,
                     Decision.Exit _ ->

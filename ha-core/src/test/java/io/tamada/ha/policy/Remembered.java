@@ -139,6 +139,7 @@ final class Remembered {
                         isStandbyLeader,
                         slotsSeen),
                 new ReplicationState(sync, from.replication().senders()),
-                steppingDown);
+                steppingDown,
+                from.upgrade());
     }
 }

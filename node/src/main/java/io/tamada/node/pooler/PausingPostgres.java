@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Has every member pause its PgBouncer before a planned stop of the leader's server.
 final class PausingPostgres extends RelayedPostgres {
 
+    /// PgBouncer gives up on a waiting client long before this.
+    private static final Duration UPGRADE_MAX = Duration.ofMinutes(30);
+
     private final Poolers own;
     private final ClusterPause pause;
     private final PoolerSettings settings;
@@ -79,7 +82,14 @@ final class PausingPostgres extends RelayedPostgres {
         if (!serves || stop == PlannedStop.NONE) {
             return super.run(task, progress);
         }
-        Pausing pausing = new Pausing(progress, settings.force() || stop == PlannedStop.REQUIRED);
+        boolean upgrade =
+                task instanceof PostgresTask.Stop order
+                        && order.reason() == PostgresTask.Stop.Reason.UPGRADE;
+        Pausing pausing =
+                new Pausing(
+                        progress,
+                        upgrade ? UPGRADE_MAX : Duration.ZERO,
+                        settings.force() || stop == PlannedStop.REQUIRED);
         TaskResult result = super.run(task, pausing);
         if (pausing.asked) {
             outlasting.set(pause.current());
@@ -106,11 +116,13 @@ final class PausingPostgres extends RelayedPostgres {
     private final class Pausing implements TaskProgress {
 
         private final TaskProgress progress;
+        private final Duration expected;
         private final boolean force;
         private boolean asked;
         private boolean abandoned;
 
-        Pausing(TaskProgress progress, boolean force) {
+        Pausing(TaskProgress progress, Duration expected, boolean force) {
+            this.expected = expected;
             this.progress = progress;
             this.force = force;
         }
@@ -130,7 +142,7 @@ final class PausingPostgres extends RelayedPostgres {
             progress.beforeStop();
             progress.detail("pausing PgBouncer");
             asked = true;
-            abandoned = !pause.begin(Duration.ZERO) && !force;
+            abandoned = !pause.begin(expected) && !force;
             if (abandoned) {
                 // This cancels the stop before the server is touched.
                 throw new InterruptedException();

@@ -38,6 +38,7 @@ enum PlannedStop {
                                                     other -> maySucceed(other, me, view, settings))
                             ? REQUIRED
                             : NONE;
+            case UPGRADE -> OPTIONAL;
             default -> NONE;
         };
     }

@@ -107,25 +107,6 @@ public final class Poolers implements AutoCloseable {
 
     // ---- on the leader
 
-    /// Pauses the instances of all members, until [#resumeAll], for work that stops the server
-    /// without a change of leader.
-    ///
-    /// @param atMost how long the work can take
-    /// @return false if transactions outlast `pause_timeout` and must not be aborted; nothing is
-    ///   paused then
-    public boolean pauseAll(Duration atMost) throws InterruptedException {
-        if (clusterPause.begin(atMost) || settings.force()) {
-            return true;
-        }
-        resumeAll();
-        return false;
-    }
-
-    /// Ends the pause that this member has requested, if there is one.
-    public void resumeAll() throws InterruptedException {
-        clusterPause.end(clusterPause.current());
-    }
-
     /// Whether this member has requested a pause and still wants it.
     public boolean wantsPause() {
         return clusterPause.current() != null;

@@ -1,77 +1,153 @@
 package io.tamada.node.upgrade;
 
-import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.Divergence;
+import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.TaskProgress;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
 import io.tamada.pg.PostgresManager;
-import java.util.function.Function;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the manager of the local server. A manager remembers much about its data, so other data
-/// gets a new one.
+/// gets a new one. There is none while the data is being replaced: it would write to a directory
+/// that is being moved, and take the servers of `pg_upgrade` for its own.
 public final class LocalServer {
+    private final Supplier<PostgresManager> managers;
 
-    private final Function<ClusterSettings, PostgresManager> managers;
-    private final Runnable programsChanged;
-    private volatile ClusterSettings settings;
-    private @Nullable PostgresManager manager;
+    /// Keeps a manager from being closed during its probe.
+    private final ReentrantLock probing = new ReentrantLock();
+
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable PostgresManager manager;
 
     /// Starts without a manager.
     ///
-    /// @param programsChanged called when the data may need other programs
-    public LocalServer(
-            Function<ClusterSettings, PostgresManager> managers,
-            ClusterSettings settings,
-            Runnable programsChanged) {
+    /// @param managers creates one with the programs that the data needs now
+    public LocalServer(Supplier<PostgresManager> managers) {
         this.managers = managers;
-        this.settings = settings;
-        this.programsChanged = programsChanged;
     }
 
-    /// Returns the last known dynamic configuration.
-    public ClusterSettings settings() {
-        return settings;
+    /// Returns null while the data is being replaced.
+    public @Nullable PostgresManager manager() {
+        return manager;
     }
 
-    void use(ClusterSettings changed) {
-        settings = changed;
-    }
-
-    public synchronized PostgresManager manager() {
-        PostgresManager now = manager;
-        if (now == null) {
-            now = managers.apply(settings);
-            now.expect(settings);
-            manager = now;
-        }
-        return now;
-    }
-
-    /// Returns a control that an engine cannot close, because the manager outlives it.
-    public static PostgresControl lent(PostgresControl control) {
-        return new RelayedPostgres(control) {
-            @Override
-            public void close() {}
-        };
-    }
-
-    /// Has a running server read its configuration files again.
-    public synchronized void readFilesAgain() {
-        if (manager != null) {
-            manager.readFilesAgain();
-        }
+    /// Manages the data that is in place now.
+    public PostgresManager attach() {
+        PostgresManager next = managers.get();
+        Subscription _ = next.onChange(() -> listeners.forEach(Runnable::run));
+        replace(next);
+        return next;
     }
 
     /// Closes the manager. The server is left as it is.
-    public synchronized void forget() {
-        if (manager != null) {
-            manager.close();
-        }
-        manager = null;
+    public void detach() {
+        replace(null);
     }
 
-    void dataReplaced() {
-        forget();
-        programsChanged.run();
+    private void replace(@Nullable PostgresManager next) {
+        probing.lock();
+        try {
+            PostgresManager before = manager;
+            manager = next;
+            if (before != null) {
+                before.close();
+            }
+        } finally {
+            probing.unlock();
+        }
+    }
+
+    /// Cleanly stops a server that an interrupted `pg_upgrade` has left on the old data.
+    TaskResult stopLeftover() {
+        try (PostgresManager once = managers.get()) {
+            return once.run(
+                    new PostgresTask.Stop(
+                            PostgresTask.Stop.Mode.FAST,
+                            false,
+                            null,
+                            PostgresTask.Stop.Reason.SHUTDOWN),
+                    TaskProgress.SILENT);
+        }
+    }
+
+    /// Has a running server read its configuration files again.
+    public void readFilesAgain() {
+        PostgresManager now = manager;
+        if (now != null) {
+            now.readFilesAgain();
+        }
+    }
+
+    /// Returns a control that stays the same when the manager changes.
+    public PostgresControl control() {
+        PostgresControl none = new Detached();
+        return new RelayedPostgres(() -> Objects.requireNonNullElse(manager, none)) {
+            @Override
+            public LocalPostgres look(Deadline by) throws InterruptedException {
+                probing.lockInterruptibly();
+                try {
+                    return super.look(by);
+                } finally {
+                    probing.unlock();
+                }
+            }
+
+            @Override
+            public Subscription onChange(Runnable wakeUp) {
+                listeners.add(wakeUp);
+                return () -> listeners.remove(wakeUp);
+            }
+        };
+    }
+
+    /// The data directory while no server that clients can reach runs on it.
+    private static final class Detached implements PostgresControl {
+        private static final String WHY = "a major upgrade is replacing the data";
+
+        @Override
+        public LocalPostgres look(Deadline by) {
+            return new LocalPostgres.Stopped(null, false, true, false, null);
+        }
+
+        @Override
+        public OrderResult apply(PostgresOrder order, Deadline by) {
+            return new OrderResult.Failed(WHY);
+        }
+
+        @Override
+        public TaskResult run(PostgresTask task, TaskProgress progress) {
+            return new TaskResult.Failed(WHY, true);
+        }
+
+        @Override
+        public Divergence divergenceFrom(Upstream source, Deadline by) {
+            return new Divergence.Undecided(WHY);
+        }
+
+        @Override
+        public boolean fence(Deadline by) {
+            return true;
+        }
+
+        @Override
+        public Subscription onChange(Runnable wakeUp) {
+            return () -> {};
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -1,4 +1,4 @@
-/// The coordination of a major upgrade. While it lasts, it takes the place of the HA engine.
+/// Connects the steps of a major upgrade to the HA engine.
 @NullMarked
 package io.tamada.node.upgrade;
 

@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -186,7 +186,7 @@ final class Catalogs {
         return FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(AtomicFile.permissionsIn(old)));
+                PosixFilePermissions.asFileAttribute(DurableFiles.permissionsIn(old)));
     }
 
     // ---- on a standby

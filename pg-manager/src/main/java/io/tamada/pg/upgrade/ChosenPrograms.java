@@ -1,11 +1,13 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.UpgradeRecord.Programs;
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.upgrade.UpgradeRecord.Programs;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers in `DATA_DIR.programs` which programs the data needs after an upgrade or a rollback,
@@ -21,12 +23,33 @@ public final class ChosenPrograms {
     }
 
     /// @param newest the version that the upgrade led to
-    static void write(Volume data, Programs programs, int newest) throws IOException {
+    /// @param cluster the cluster that needs them
+    static void write(Volume data, Programs programs, int newest, @Nullable SystemId cluster)
+            throws IOException {
         boolean _ =
-                AtomicFile.write(
+                DurableFiles.write(
                         file(data),
-                        programs.version() + " " + newest + " " + programs.binDir() + "\n",
-                        AtomicFile.OWNER_ONLY);
+                        programs.version()
+                                + " "
+                                + newest
+                                + " "
+                                + programs.binDir()
+                                + "\n"
+                                + Objects.toString(cluster, ""),
+                        DurableFiles.OWNER_ONLY);
+    }
+
+    /// Returns the system identifier of the cluster that needs them: null without a choice, and
+    /// empty for one of release 0.2.0.
+    static @Nullable String cluster(Volume data) throws IOException {
+        return Files.exists(file(data))
+                ? Files.readString(file(data)).lines().skip(1).findFirst().orElse("")
+                : null;
+    }
+
+    static void delete(Volume data) throws IOException {
+        Files.deleteIfExists(file(data));
+        DurableFiles.sync(data.path().resolveSibling("."));
     }
 
     /// Returns the directory to use instead of the configured one; null if that one applies.
@@ -38,7 +61,8 @@ public final class ChosenPrograms {
             if (!Files.exists(file)) {
                 return null;
             }
-            String[] words = Files.readString(file).strip().split(" ", 3);
+            String[] words =
+                    Files.readString(file).lines().findFirst().orElse("").strip().split(" ", 3);
             if (words.length < 3 || !Files.isExecutable(Path.of(words[2], "postgres"))) {
                 return null;
             }

@@ -1,29 +1,32 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.MemberCheck;
-import io.tamada.dcs.upgrade.UpgradeRecord.Checkpoint;
-import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
-import io.tamada.ha.time.Deadline;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.upgrade.DataOffer;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
+import io.tamada.ha.upgrade.UpgradeRecord.Phase;
+import io.tamada.ha.upgrade.UpgradeRecord.Plan;
+import io.tamada.ha.upgrade.UpgradeRecord.Programs;
 import io.tamada.pg.bootstrap.DataReplacement;
 import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
-import io.tamada.pg.process.OsProcess;
-import io.tamada.pg.process.ServerIdentity;
-import io.tamada.pg.process.ServerRecord;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.sql.ToolLogin;
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.storage.Intent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -36,11 +39,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the steps of a major upgrade on this member's files. The caller runs one step at a
@@ -49,6 +54,8 @@ public final class LocalUpgrade {
 
     private static final System.Logger LOG = System.getLogger(LocalUpgrade.class.getName());
     private static final Duration POLL = Duration.ofMillis(20);
+    private static final int FLUSH_POLLS = 100;
+    private static final Duration ARCHIVER_TIMEOUT = Duration.ofMinutes(1);
 
     /// The driver receives each chunk as text, and the agent's heap is small.
     private static final int CHUNK = 1 << 18;
@@ -57,6 +64,7 @@ public final class LocalUpgrade {
     private final MemberName name;
     private final Supplier<ConfigDocument> postgresql;
     private final Path root;
+    private final Map<Installation, Integer> versions = new ConcurrentHashMap<>();
 
     /// Creates the steps for one member.
     ///
@@ -129,37 +137,67 @@ public final class LocalUpgrade {
         return work == null ? Stage.NONE : work.stage();
     }
 
-    public LocalState state() throws IOException, InterruptedException {
-        WorkFile work = recorded();
-        SystemId id = ControlBytes.systemId(root);
+    /// Reads the record and the control file.
+    ///
+    /// @param inDcs whether the DCS has a record, which needs the version of the data or programs
+    public LocalState state(boolean inDcs) throws IOException, InterruptedException {
+        WorkFile recorded = recorded();
+        LocalState.Work work = recorded == null ? null : recorded.summary();
+        // Without an upgrade, unreadable data is a matter for the failover rules.
+        SystemId id = inDcs || work != null ? new DataDirectory(root).systemId() : null;
+        if (id != null && !instance().intents.kind().fills()) {
+            return LocalState.of(work, id);
+        }
         return new LocalState(
-                work == null ? null : work.summary(),
-                id,
-                id == null ? programs(instance()).version() : 0,
-                server());
+                work,
+                null,
+                inDcs ? version(programs(instance())) : 0,
+                ChosenPrograms.cluster(Volume.at(root)),
+                null);
     }
 
-    public LocalState.Server server() {
-        return OsProcess.workingIn(root, ServerIdentity.PROGRAMS).isEmpty()
-                        && !ServerRecord.isRunning(root)
-                ? LocalState.Server.STOPPED
-                : isStandby() ? LocalState.Server.STANDBY : LocalState.Server.PRIMARY;
+    /// A member without data asks in every HA cycle.
+    private int version(Installation programs) throws InterruptedException {
+        if (versions.getOrDefault(programs, 0) == 0) {
+            versions.put(programs, programs.version());
+        }
+        return versions.getOrDefault(programs, 0);
     }
 
-    /// Whether the data is marked to start as a standby.
-    public boolean isStandby() {
-        return new DataDirectory(root).hasStandbySignal();
+    /// Finds the intact data of both versions, wherever the upgrade has put it.
+    public DataOffer offer(UpgradeRecord record) throws IOException, InterruptedException {
+        WorkFile work = workFor(record.plan());
+        Volume data = work.data();
+        List<Path> places = new ArrayList<>();
+        if (instance().intents.kind() == Intent.Kind.NONE) {
+            places.add(root);
+        }
+        if (!work.summary().hasConsumedOldData()) {
+            places.add(data.old());
+        }
+        if (work.stage().compareTo(Stage.SWAPPING) >= 0) {
+            places.add(data.next());
+        }
+        places.add(data.kept(KeptData.latestName(data, record.plan().id())));
+        return new DataOffer(
+                copy(places, record.plan().oldId(), work.from()),
+                copy(places, record.newId(), work.to()));
     }
 
-    /// Whether the old data is here, with programs that can start it.
-    public boolean isWayBack() throws IOException, InterruptedException {
-        WorkFile work = recorded();
-        return work != null
-                && work.stage() == Stage.PARKED
-                && work.checkpoint() != null
-                && work.summary().oldId().equals(ControlBytes.systemId(root))
-                && new Installation(Path.of(work.from().binDir())).version()
-                        == work.from().version();
+    /// Data counts only with programs that can start it.
+    private static DataOffer.@Nullable Copy copy(
+            List<Path> places, @Nullable SystemId id, Programs needed)
+            throws IOException, InterruptedException {
+        Installation programs = new Installation(Path.of(needed.binDir()));
+        for (Path place : places) {
+            if (id != null
+                    && id.equals(new DataDirectory(place).systemId())
+                    && programs.version() == needed.version()) {
+                ControlData control = ControlFile.control(programs.control(place));
+                return control == null ? null : DataOffer.Copy.of(control);
+            }
+        }
+        return null;
     }
 
     /// Finds the obstacles to an upgrade, with a temporary cluster beside the data directory.
@@ -180,7 +218,7 @@ public final class LocalUpgrade {
 
     // ---- before the new primary starts
 
-    /// Creates the empty new cluster while the old primary runs.
+    /// Creates the empty new cluster and lets the archiver catch up, while the old primary runs.
     public void prepare(Plan plan) throws IOException, SQLException, InterruptedException {
         WorkFile work = workFor(plan);
         PostgresInstance instance = instance();
@@ -196,52 +234,61 @@ public final class LocalUpgrade {
                             work.data().next(),
                             wal == null ? null : wal.next(),
                             true));
+            work.archives(!NewCluster.setting(connection, "archive_mode").equals("off"));
         }
         work.enter(Stage.PREPARED);
-    }
-
-    /// Waits until the running standby has replayed a checkpoint record.
-    ///
-    /// @return false if it has not by the deadline
-    public boolean awaitReplay(Checkpoint checkpoint, Deadline by)
-            throws SQLException, InterruptedException {
-        try (Connection connection = Sql.open(instance().local())) {
-            while (!"t"
-                    .equals(
-                            Sql.one(
-                                    connection,
-                                    "SELECT pg_last_wal_replay_lsn() > '"
-                                            + checkpoint.at()
-                                            + "'"))) {
-                if (by.hasPassed()) {
-                    return false;
-                }
-                Thread.sleep(POLL);
-            }
-            return true;
+        if (work.archives()) {
+            ArchiveBacklog.await(instance.data.walDirectory(), ARCHIVER_TIMEOUT);
         }
     }
 
     /// Records where the stopped server has ended.
     public void park(Plan plan) throws IOException, InterruptedException {
         WorkFile work = workFor(plan);
-        ControlData control =
-                plan.oldId().equals(ControlBytes.systemId(root))
-                        ? instance().control.read(Binaries.QUICK)
-                        : null;
-        ControlData.State clean =
-                name.equals(plan.leader())
-                        ? ControlData.State.SHUT_DOWN
-                        : ControlData.State.SHUT_DOWN_IN_RECOVERY;
+        int waiting =
+                work.archives()
+                        ? ArchiveBacklog.files(new DataDirectory(root).walDirectory()).size()
+                        : 0;
+        if (waiting > 0) {
+            throw new IOException(
+                    "the archiver has left "
+                            + waiting
+                            + " WAL files, which the backups of the old version need");
+        }
         work.checkpoint(
-                control != null && control.state() == clean
-                        ? new Checkpoint(control.timeline().value(), control.checkpoint())
-                        : null);
+                lastCheckpoint(
+                        work,
+                        name.equals(plan.leader())
+                                ? ControlData.State.SHUT_DOWN
+                                : ControlData.State.SHUT_DOWN_IN_RECOVERY));
         if (name.equals(plan.held())) {
             // The user may change bin_dir before a rollback.
-            ChosenPrograms.write(work.data(), work.from(), plan.to().version());
+            ChosenPrograms.write(work.data(), work.from(), plan.to().version(), plan.oldId());
         }
         work.enter(Stage.PARKED);
+    }
+
+    /// Returns null unless the old data is in this state.
+    private @Nullable Checkpoint lastCheckpoint(WorkFile work, ControlData.State clean)
+            throws IOException, InterruptedException {
+        PostgresInstance instance = instance();
+        ControlData control =
+                work.oldId().equals(instance.data.systemId())
+                                && instance.intents.kind() == Intent.Kind.NONE
+                        ? instance.control.read(Binaries.QUICK)
+                        : null;
+        return control != null && control.state() == clean
+                ? new Checkpoint(control.latestTimeline().value(), control.checkpoint())
+                : null;
+    }
+
+    /// Table files that a server has changed since do not match those of the other members.
+    private void requireParked(WorkFile work, ControlData.State clean)
+            throws IOException, InterruptedException {
+        Checkpoint now = lastCheckpoint(work, clean);
+        if (now == null || !now.equals(work.checkpoint())) {
+            throw new IOException("a server has run on the old data since its shutdown checkpoint");
+        }
     }
 
     /// Runs `pg_upgrade`, and writes what the standbys need. After a failure only [#restore] is
@@ -249,7 +296,8 @@ public final class LocalUpgrade {
     public void convert() throws IOException, InterruptedException {
         WorkFile work = work();
         Path next = work.data().next();
-        FileTime stoppedAt = Files.getLastModifiedTime(root.resolve(ControlBytes.FILE));
+        requireParked(work, ControlData.State.SHUT_DOWN);
+        FileTime stoppedAt = Files.getLastModifiedTime(root.resolve(RawControl.FILE));
         beginBuilding(work);
         Installation programs = new Installation(Path.of(work.to().binDir()));
         long begun = System.nanoTime();
@@ -276,8 +324,15 @@ public final class LocalUpgrade {
         work.enter(Stage.BUILDING);
     }
 
-    private static void built(WorkFile work) throws IOException {
-        work.built(ControlBytes.systemId(work.data().next()), ControlBytes.of(work.data().next()));
+    /// `initdb` starts the write-back of all files before it waits for any, which clients notice
+    /// less.
+    private static void built(WorkFile work) throws IOException, InterruptedException {
+        Installation.run(
+                new Installation(Path.of(work.to().binDir()))
+                        .command("initdb", "--sync-only", work.data().next().toString()));
+        work.built(
+                new DataDirectory(work.data().next()).systemId(),
+                RawControl.of(work.data().next()));
         work.enter(Stage.SWAPPING);
     }
 
@@ -292,20 +347,37 @@ public final class LocalUpgrade {
                 : null;
     }
 
-    /// Runs `postgresql.post_upgrade`, if it is set.
-    public void announce(String action, int version) throws IOException, InterruptedException {
+    /// Runs `postgresql.post_upgrade`, if it is set. Its failure stops an upgrade, but does not
+    /// keep the only data that is left from serving clients.
+    public void announce(UpgradeRecord record) throws IOException, InterruptedException {
         String hook = hook();
-        if (hook != null) {
-            PostgresInstance instance = instance();
-            CommandResult result =
-                    instance.runner.run(
-                            Command.of(ShellWords.split(hook))
-                                    .plus(List.of(action, Integer.toString(version), scope)),
-                            instance.settings.startTimeout);
-            if (!result.succeeded()) {
-                throw new IOException(result.problem("post_upgrade"));
-            }
+        if (hook == null) {
+            return;
         }
+        Plan plan = record.plan();
+        boolean back = record.phase() == Phase.REVERTING || record.phase() == Phase.ROLLED_BACK;
+        PostgresInstance instance = instance();
+        CommandResult result =
+                instance.runner.run(
+                        Command.of(ShellWords.split(hook))
+                                .plus(
+                                        List.of(
+                                                back ? "rollback" : "upgrade",
+                                                Integer.toString(
+                                                        (back ? plan.from() : plan.to()).version()),
+                                                scope))
+                                .with("UPGRADE_ID", plan.id())
+                                .with(
+                                        "UPGRADE_SYSTEM_ID",
+                                        String.valueOf(back ? plan.oldId() : record.newId())),
+                        instance.settings.startTimeout);
+        if (result.succeeded()) {
+            return;
+        }
+        if (record.phase() == Phase.OPENING) {
+            throw new IOException(result.problem("post_upgrade"));
+        }
+        LOG.log(System.Logger.Level.WARNING, result.problem("post_upgrade"));
     }
 
     // ---- on a standby
@@ -317,6 +389,7 @@ public final class LocalUpgrade {
     public void link(String primaryUrl) throws IOException, SQLException, InterruptedException {
         WorkFile work = work();
         PostgresInstance instance = instance();
+        requireParked(work, ControlData.State.SHUT_DOWN_IN_RECOVERY);
         Path next = emptyNext(work, instance);
         beginBuilding(work);
         Volume wal = work.wal();
@@ -341,11 +414,9 @@ public final class LocalUpgrade {
         }
         OwnFiles.carry(root, next);
         boolean _ =
-                AtomicFile.write(
-                        next.resolve("standby.signal"), "", AtomicFile.permissionsIn(next));
-        Installation.run(
-                new Installation(Path.of(work.to().binDir()))
-                        .command("initdb", "--sync-only", next.toString()));
+                DurableFiles.write(
+                        next.resolve("standby.signal"), "", DurableFiles.permissionsIn(next));
+
         built(work);
     }
 
@@ -393,7 +464,9 @@ public final class LocalUpgrade {
         PostgresInstance instance = instance();
         // What is set aside is deleted later, so it must be known to be the cluster's.
         String unknown =
-                ControlBytes.systemId(root) == null ? DataReplacement.obstacle(instance) : null;
+                new DataDirectory(root).systemId() == null
+                        ? DataReplacement.obstacle(instance)
+                        : null;
         if (unknown != null) {
             throw new IOException(unknown);
         }
@@ -409,48 +482,84 @@ public final class LocalUpgrade {
         work().enter(Stage.JOINED);
     }
 
+    /// Commits a transaction that changes no data, without waiting for a standby.
+    ///
+    /// @return the WAL position after it
+    public String commit() throws SQLException, InterruptedException {
+        try (Connection connection = Sql.open(instance().local())) {
+            Sql.execute(connection, "SET synchronous_commit = local");
+            // Replay reports the ends of records, so a position inside the commit record will do.
+            String position =
+                    Queries.text(
+                            connection, "SELECT pg_current_wal_insert_lsn() + 1, txid_current()");
+            // The WAL writer flushes such a commit within a few of its cycles.
+            for (int i = 0;
+                    i < FLUSH_POLLS
+                            && !"t"
+                                    .equals(
+                                            Sql.one(
+                                                    connection,
+                                                    "SELECT pg_current_wal_flush_lsn() >= "
+                                                            + Sql.literal(position)));
+                    i++) {
+                Thread.sleep(POLL);
+            }
+            return position;
+        }
+    }
+
     /// Rebuilds the planner statistics on the primary.
     ///
-    /// @return advice about extensions that have a newer version; empty if there is none
+    /// @return what is left for the operator; empty for nothing
     public String analyze(Plan plan) throws IOException, SQLException, InterruptedException {
-        PostgresInstance instance = instance();
-        Sql.Target local = instance.local().withTimeout(Queries.TIMEOUT);
-        try (ToolLogin login =
-                ToolLogin.to(instance, local.address(), local.role(), local.database())) {
-            Installation.run(
-                    programs(instance)
-                            .command(
-                                    "vacuumdb",
-                                    "--all",
-                                    "--analyze-in-stages",
-                                    "--maintenance-db=" + login.conninfo())
-                            .plus(
-                                    plan.to().version() >= 18
-                                            ? List.of("--missing-stats-only")
-                                            : List.of())
-                            .with(login.environment()));
-        }
-        return Queries.inEachDatabase(
-                        local,
-                        "SELECT quote_ident(name) FROM pg_available_extensions WHERE installed_version <> default_version")
-                .entrySet()
-                .stream()
-                .map(each ->
-                        "run ALTER EXTENSION "
-                                + each.getKey()
-                                + " UPDATE in "
-                                + String.join(", ", each.getValue()))
-                .collect(Collectors.joining("; "));
+        return new Statistics(instance()).rebuild(plan.to().version());
+    }
+
+    /// Frees the space of old data whose table files the new version uses.
+    public void free() throws IOException {
+        new OldData(work()).free();
     }
 
     /// Deletes the old data and the record.
-    public void cleanUp() throws IOException {
+    ///
+    /// @param resumed whether the old version has run again since the upgrade. Old data that is
+    ///   intact may then have the only copy of some commits, and is kept
+    public void cleanUp(boolean resumed) throws IOException {
         Files.deleteIfExists(root.resolve(Catalogs.FILE));
         WorkFile work = recorded();
-        if (work != null) {
-            new Swap(work, instance()).deleteOld();
+        if (work != null && resumed && new DataDirectory(work.data().old()).systemId() != null) {
+            new OldData(work).retire();
+        } else if (work != null) {
+            new OldData(work).delete();
             work.remove();
         }
+    }
+
+    /// Lets the data directory belong to another cluster, such as a restored backup.
+    public void forget() throws IOException {
+        WorkFile work = recorded();
+        ChosenPrograms.delete(Volume.at(root));
+        if (work != null) {
+            new OldData(work).retire();
+        }
+    }
+
+    /// Puts the upgraded data that a rollback has kept back in place.
+    public void recover(Plan plan) throws IOException, InterruptedException {
+        WorkFile work = workFor(plan);
+        Volume data = work.data();
+        if (work.stage() != Stage.RECOVERING) {
+            String kept = KeptData.latestName(data, plan.id());
+            if (!work.stage().isUnchanged()
+                    || new DataDirectory(data.kept(kept)).systemId() == null) {
+                throw new IOException(
+                        data.kept(kept) + " cannot take the place of the data directory");
+            }
+            work = WorkFile.of(data, plan, work.from().binDir(), KeptData.formerLinks(data, kept));
+            work.keptAs(kept);
+            work.enter(Stage.RECOVERING);
+        }
+        new KeptData(work).bringBack();
     }
 
     /// Kills the tools of an interrupted step, and the server that they run on the new data.
@@ -458,14 +567,32 @@ public final class LocalUpgrade {
         Installation.kill(Volume.at(root).work(), Volume.at(root).next());
     }
 
+    /// Kills what an earlier agent has left writing to the data directory, such as a clone.
+    public void killWriters() throws IOException, InterruptedException {
+        if (!instance().writers.kill()) {
+            throw new IOException("a process that writes to " + root + " cannot be killed");
+        }
+    }
+
     /// Returns to the old version.
     ///
-    /// @param plan needed only by a member that joined after the upgrade, and so has no record
-    public void restore(@Nullable Plan plan) throws IOException, InterruptedException {
-        WorkFile work = plan == null ? work() : workFor(plan);
+    /// @param record needed by a member that joined after the upgrade, and so has no record of its
+    ///   own
+    public void restore(UpgradeRecord record) throws IOException, InterruptedException {
+        WorkFile work = workFor(record.plan());
         if (work.stage() == Stage.NONE) {
             work.enter(Stage.JOINED);
         }
         new Swap(work, instance()).back();
+        if (record.isLossless() && name.equals(record.successor())) {
+            announce(record);
+        }
+        work.remove();
+    }
+
+    /// Deletes the work directories of an upgrade that has not changed the data.
+    public void discard() throws IOException, InterruptedException {
+        killTools();
+        work().remove();
     }
 }

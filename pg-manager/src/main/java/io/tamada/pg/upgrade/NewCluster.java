@@ -1,6 +1,6 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.config.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -15,7 +15,7 @@ final class OwnFiles {
     /// What describes the old server or its history.
     private static final Pattern OBSOLETE =
             Pattern.compile(
-                    "postmaster\\.(pid|opts)|backup_(label|manifest).*|tablespace_map.*|(standby|recovery)\\.signal|recovery\\.(conf|done)|current_logfiles|postgresql\\.started\\.json|lost\\+found|tamada\\.(history|upgrade)|pg_upgrade_output\\.d|\\.s\\.PGSQL.*");
+                    "postmaster\\.(pid|opts)|backup_(label|manifest).*|tablespace_map.*|(standby|recovery)\\.signal|recovery\\.(conf|done)|current_logfiles|postgresql\\.started\\.json|lost\\+found|tamada\\.(history|origin|upgrade)|pg_upgrade_output\\.d|\\.s\\.PGSQL.*");
 
     private OwnFiles() {}
 
@@ -32,7 +32,7 @@ final class OwnFiles {
                 share(entry, next.resolve(name));
             }
         }
-        AtomicFile.sync(next);
+        DurableFiles.sync(next);
     }
 
     /// Hard links take no time, however large the logs are.
@@ -40,7 +40,7 @@ final class OwnFiles {
         if (Trees.isDirectory(from)) {
             Trees.create(to, from);
             Trees.each(from, entry -> share(entry, to.resolve(entry.getFileName())));
-            AtomicFile.sync(to);
+            DurableFiles.sync(to);
         } else if (Files.isSymbolicLink(from)) {
             Files.createSymbolicLink(to, Files.readSymbolicLink(from));
         } else if (Files.isRegularFile(from)) {
@@ -49,7 +49,7 @@ final class OwnFiles {
             } catch (FileSystemException e) {
                 // The kernel refuses links to files of other users.
                 Files.copy(from, to);
-                AtomicFile.sync(to);
+                DurableFiles.sync(to);
             }
         }
     }

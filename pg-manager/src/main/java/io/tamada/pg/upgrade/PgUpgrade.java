@@ -65,7 +65,9 @@ final class PgUpgrade {
         }
     }
 
-    /// Converts the stopped server. Nothing but its control file and its WAL changes.
+    /// Converts the stopped server. Nothing but its control file and its WAL changes. The caller
+    /// must flush the result: `pg_upgrade` runs the new server with `fsync=off` even after its own
+    /// flush.
     void convert() throws IOException, InterruptedException {
         // The options pass through a shell, so they name only files with plain names.
         Path directory = Files.createTempDirectory("tamada-");
@@ -77,9 +79,16 @@ final class PgUpgrade {
                             "include "
                                     + ConfigFiles.quoted(instance.files.conf().toString())
                                     + "\n");
+            // Without a command the server keeps its WAL, and its shutdowns wait for no archiver.
+            String noArchiver =
+                    " -c archive_command="
+                            + (instance.data.version().atLeast(150_000)
+                                    ? " -c archive_library="
+                                    : "");
             run(
                     command(
                             directory,
+                            "--no-sync",
                             "--jobs="
                                     + Math.min(
                                             JOBS_MAX, Runtime.getRuntime().availableProcessors()),
@@ -87,6 +96,7 @@ final class PgUpgrade {
                                     + conf
                                     + " -c hba_file="
                                     + hba
+                                    + noArchiver
                                     + " -c max_logical_replication_workers=0"));
         } finally {
             Trees.delete(directory);

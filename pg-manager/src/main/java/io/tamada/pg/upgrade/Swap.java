@@ -1,6 +1,8 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.UpgradeRecord;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
@@ -9,8 +11,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Exchanges the old and the new data, and back. Every method completes what an interrupted call
 /// has begun.
@@ -47,8 +49,7 @@ final class Swap {
     void forward() throws IOException {
         if (work.isLinked() && Trees.exists(data.next())) {
             Trees.move(
-                    data.path().resolve(ControlBytes.FILE),
-                    data.path().resolve(ControlBytes.DISABLED));
+                    data.path().resolve(RawControl.FILE), data.path().resolve(RawControl.DISABLED));
         }
         for (Volume volume : work.volumes()) {
             if (Trees.exists(volume.next())) {
@@ -64,11 +65,11 @@ final class Swap {
         for (Volume tablespace : work.tablespaces()) {
             vacate(tablespace.path(), work.from().version(), tablespace.old());
         }
-        use(work.to());
+        use(work.to(), work.newId());
         work.enter(Stage.SWAPPED);
     }
 
-    private static void pointWal(Path dataDirectory, Path wal) throws IOException {
+    static void pointWal(Path dataDirectory, Path wal) throws IOException {
         if (Files.isSymbolicLink(dataDirectory.resolve("pg_wal"))) {
             Trees.link(dataDirectory.resolve("pg_wal"), wal);
         }
@@ -78,7 +79,7 @@ final class Swap {
     /// point it stays.
     ///
     /// @return false if it stays
-    private static boolean vacate(Path location, int version, Path aside) throws IOException {
+    static boolean vacate(Path location, int version, Path aside) throws IOException {
         for (Path own : Trees.ofVersion(location, version)) {
             try {
                 Trees.move(own, Trees.create(aside, location).resolve(own.getFileName()));
@@ -95,8 +96,9 @@ final class Swap {
     }
 
     /// Makes the next server a new one to the agent and the lease guard.
-    private void use(UpgradeRecord.Programs programs) throws IOException {
-        ChosenPrograms.write(data, programs, work.to().version());
+    private void use(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
+            throws IOException {
+        ChosenPrograms.write(data, programs, work.to().version(), cluster);
         Files.deleteIfExists(RuntimeFiles.server(instance.data.root()));
         instance.intents.delete();
         if (instance.data.isEmpty() && !work.links().isEmpty()) {
@@ -112,14 +114,17 @@ final class Swap {
     /// empty.
     void back() throws IOException {
         if (work.stage().isUnchanged()) {
-            work.remove();
             return;
+        }
+        if (work.stage() == Stage.RECOVERING) {
+            new KeptData(work).bringBack();
         }
         if (work.stage() == Stage.SWAPPING) {
             forward();
         }
         if (work.stage() == Stage.SWAPPED || work.stage() == Stage.JOINED) {
             work.keepsNew(work.isStarted() || !work.isLinked());
+            work.keptAs(KeptData.freeName(data, work.id()));
             work.enter(Stage.LEAVING);
         }
         if (work.stage() == Stage.LEAVING) {
@@ -132,40 +137,19 @@ final class Swap {
         }
         work.enter(Stage.RESTORING);
         if (work.keepsNew()) {
-            keepNew();
+            new KeptData(work).keep();
         } else {
             discardNew();
         }
         if (work.keepsNew() && work.isLinked()) {
-            deleteOld();
+            new OldData(work).delete();
         } else {
             restoreOld();
         }
         for (Volume volume : work.volumes()) {
             Trees.create(volume.path(), volume.work());
         }
-        use(work.from());
-        work.remove();
-    }
-
-    private void keepNew() throws IOException {
-        String id = work.id();
-        for (Map.Entry<String, Path> link : new DataDirectory(data.next()).links().entrySet()) {
-            Path location = link.getValue();
-            if (link.getKey().matches("pg_tblspc/\\d+") && !location.toString().endsWith(id)) {
-                Path aside = Volume.at(location).kept(id);
-                if (vacate(location, work.to().version(), aside)) {
-                    Trees.link(data.next().resolve(link.getKey()), aside);
-                }
-            }
-        }
-        Volume wal = work.wal();
-        if (wal != null) {
-            pointWal(data.next(), wal.kept(id));
-            Trees.move(wal.next(), wal.kept(id));
-        }
-        Trees.move(data.next(), data.kept(id));
-        LOG.log(System.Logger.Level.WARNING, "The upgraded data is kept in {0}", data.kept(id));
+        use(work.from(), work.oldId());
     }
 
     private void restoreOld() throws IOException {
@@ -184,24 +168,6 @@ final class Swap {
                                 .resolve(own.getFileName()));
             }
         }
-        Trees.move(
-                data.path().resolve(ControlBytes.DISABLED), data.path().resolve(ControlBytes.FILE));
-    }
-
-    /// Deletes the old version.
-    void deleteOld() throws IOException {
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "Deleting the data of version {0} in {1}",
-                work.from().version(),
-                data.old());
-        for (Volume tablespace : work.tablespaces()) {
-            for (Path own : Trees.ofVersion(tablespace.path(), work.from().version())) {
-                Trees.delete(own);
-            }
-        }
-        for (Volume volume : work.volumes()) {
-            Trees.delete(volume.old());
-        }
+        Trees.move(data.path().resolve(RawControl.DISABLED), data.path().resolve(RawControl.FILE));
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -8,7 +8,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -35,7 +34,7 @@ final class Trees {
         if (!Files.isDirectory(directory)) {
             Set<PosixFilePermission> permissions =
                     Files.exists(like) ? Files.getPosixFilePermissions(like) : PRIVATE;
-            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(permissions));
+            DurableFiles.createDirectories(directory, permissions);
         }
         return directory;
     }
@@ -43,9 +42,7 @@ final class Trees {
     /// Renames durably. Does nothing if the source is missing.
     static void move(Path from, Path to) throws IOException {
         if (exists(from)) {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.sync(to.resolveSibling("."));
-            AtomicFile.sync(from.resolveSibling("."));
+            DurableFiles.move(from, to);
         }
     }
 

@@ -1,10 +1,11 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.MemberCheck;
-import io.tamada.dcs.upgrade.MemberCheck.Remark;
-import io.tamada.dcs.upgrade.UpgradeRecord;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.ha.upgrade.MemberCheck.Remark;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.Credentials;
+import io.tamada.pg.bootstrap.ReplicaMethod;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.process.DetachedLauncher;
 import io.tamada.pg.process.OsProcess;
@@ -13,7 +14,6 @@ import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +60,8 @@ final class UpgradeCheck {
                     "pg_rewind",
                     "pg_waldump");
     private static final String MANUALLY = "use the manual procedure";
-    private static final long MEGABYTE = 1 << 20;
+    private static final Pattern SYNC_COUNT =
+            Pattern.compile("(?i)\\s*(?:first|any)?\\s*(\\d{1,9})\\s*\\(");
 
     private final PostgresInstance instance;
     private final Installation old;
@@ -68,9 +71,8 @@ final class UpgradeCheck {
     private final List<Remark> remarks = new ArrayList<>();
     private int from;
     private int to;
-    private long dataBytes;
-    private long freeBytes;
-    private long freeWalBytes;
+    private StorageCheck.Space space = new StorageCheck.Space(0, 0, 0);
+    private MemberCheck.SyncNeed sync = MemberCheck.SyncNeed.NONE;
     private String whyClone = "";
     private boolean delayed;
 
@@ -94,17 +96,22 @@ final class UpgradeCheck {
     MemberCheck run(@Nullable String leaderUrl) throws InterruptedException {
         checkPrograms();
         boolean runnable = remarks.isEmpty();
-        attempt("the directories cannot be checked", this::checkDirectories);
+        StorageCheck storage = new StorageCheck(instance, from, to, remarks);
+        attempt("the directories cannot be checked", storage::checkDirectories);
         attempt(
                 "PostgreSQL cannot be queried",
                 () -> {
                     try (Connection server = Sql.open(local())) {
-                        checkSpace(server);
+
                         if (leaderUrl == null) {
                             checkPrimary(server);
+                            sync = syncNeed(server);
                         } else {
                             whyClone = whyClone(server, leaderUrl);
+                            checkReplicaMethods();
                         }
+                        space = storage.checkSpace(server, !whyClone.isEmpty());
+                        checkArchiver(server, leaderUrl == null);
                         if (runnable) {
                             attempt(
                                     "a cluster of the new version cannot be created",
@@ -117,9 +124,10 @@ final class UpgradeCheck {
                 target(),
                 whyClone,
                 delayed,
-                dataBytes,
-                freeBytes,
-                freeWalBytes,
+                space.dataBytes(),
+                space.freeBytes(),
+                space.freeWalBytes(),
+                sync,
                 remarks);
     }
 
@@ -189,91 +197,6 @@ final class UpgradeCheck {
         }
     }
 
-    private void checkDirectories() throws IOException {
-        Volume data = Volume.at(instance.data.root());
-        requireReplaceable(data);
-        for (Map.Entry<String, Path> link : instance.data.links().entrySet()) {
-            Volume volume = Volume.at(link.getValue());
-            if (volume.path().toRealPath().startsWith(data.path().toRealPath())) {
-                problem(
-                        link.getKey() + " leads into the data directory",
-                        "move it elsewhere, or " + MANUALLY);
-            } else if (link.getKey().equals("pg_wal")) {
-                requireReplaceable(volume);
-            } else {
-                Trees.ofVersion(volume.path(), to == from ? 0 : to)
-                        .forEach(own -> problem(own + " already exists", "move it elsewhere"));
-                if (!canMoveOutOf(volume)) {
-                    warning(
-                            "tablespace "
-                                    + volume.path()
-                                    + " is a mount point, or its parent is not writable",
-                            "before this member can be cloned, as after a rollback, you must empty it");
-                }
-            }
-        }
-        for (Path entry : DataDirectory.entries(data.path().resolve("pg_tblspc"))) {
-            if (Trees.isDirectory(entry)) {
-                problem(entry + " is an in-place tablespace", MANUALLY);
-            }
-        }
-    }
-
-    private void requireReplaceable(Volume volume) throws IOException {
-        if (Trees.exists(volume.work())) {
-            problem(
-                    volume.work() + " is left from another upgrade",
-                    "finish that upgrade, or move the directory elsewhere");
-        } else if (!canMoveOutOf(volume)) {
-            problem(
-                    volume.path()
-                            + " cannot be renamed or hard-linked: it is a mount point, its parent is not writable, or the file system has no hard links",
-                    "use a subdirectory of a directory that the agent owns, or " + MANUALLY);
-        }
-    }
-
-    /// A hard link fails where a rename would, even across two mounts of one file system.
-    private static boolean canMoveOutOf(Volume volume) throws IOException {
-        Path inside = volume.path().resolve("pgsql_tmp.tamada");
-        Path beside = volume.beside(".upgrade-probe");
-        try {
-            Files.deleteIfExists(beside);
-            Files.createLink(beside, Files.writeString(inside, ""));
-            Files.delete(beside);
-            return true;
-        } catch (FileSystemException e) {
-            return false;
-        } finally {
-            Files.deleteIfExists(inside);
-        }
-    }
-
-    /// The new catalogs exist three times: as a dump, as files, and packed for the standbys.
-    private void checkSpace(Connection server) throws IOException, SQLException {
-        dataBytes =
-                Long.parseLong(
-                        Queries.text(server, "SELECT sum(pg_database_size(oid)) FROM pg_database"));
-        freeBytes = Files.getFileStore(instance.data.root()).getUsableSpace();
-        freeWalBytes = Files.getFileStore(instance.data.walDirectory()).getUsableSpace();
-        long catalogs =
-                Queries.inEachDatabase(
-                                local(),
-                                "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND relname <> 'pg_largeobject'")
-                        .entrySet()
-                        .stream()
-                        .mapToLong(each -> Long.parseLong(each.getKey()) * each.getValue().size())
-                        .sum();
-        long needed = 3 * catalogs + 100 * MEGABYTE;
-        if (Math.min(freeBytes, freeWalBytes) < needed) {
-            problem(
-                    "the upgrade needs %d MB, but only %d MB are free"
-                            .formatted(
-                                    needed / MEGABYTE,
-                                    Math.min(freeBytes, freeWalBytes) / MEGABYTE),
-                    "free some space");
-        }
-    }
-
     private void checkPrimary(Connection server) throws SQLException {
         String logical =
                 "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
@@ -314,6 +237,59 @@ final class UpgradeCheck {
             problem(
                     "the new version would archive its WAL into the archive of the old one",
                     "set postgresql.post_upgrade to a command that prepares the archive, or to /bin/true if it needs none");
+        }
+    }
+
+    private static MemberCheck.SyncNeed syncNeed(Connection server) throws SQLException {
+        String names = NewCluster.setting(server, "synchronous_standby_names");
+        Matcher count = SYNC_COUNT.matcher(names);
+        return new MemberCheck.SyncNeed(
+                names.isBlank() ? 0 : count.lookingAt() ? Integer.parseInt(count.group(1)) : 1,
+                Queries.column(
+                        server,
+                        "SELECT application_name FROM pg_stat_replication WHERE sync_priority > 0"));
+    }
+
+    private void checkArchiver(Connection server, boolean primary)
+            throws IOException, SQLException {
+        String mode = NewCluster.setting(server, "archive_mode");
+        int waiting =
+                mode.equals("off") ? 0 : ArchiveBacklog.files(instance.data.walDirectory()).size();
+        boolean fails =
+                waiting > 0
+                        && "t"
+                                .equals(
+                                        Sql.one(
+                                                server,
+                                                "SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver"));
+        boolean unset =
+                primary
+                        && !mode.equals("off")
+                        && Sql.one(
+                                        server,
+                                        "SELECT 1 FROM pg_settings WHERE name IN ('archive_command', 'archive_library') AND setting <> ''")
+                                == null;
+        if (fails || unset) {
+            problem(
+                    "the archiver does not work, and " + waiting + " WAL files are waiting",
+                    "repair archive_command; the backups of the old version need them");
+        } else if (primary && waiting > ArchiveBacklog.NORMAL) {
+            warning(
+                    "the archiver is " + waiting + " WAL files behind",
+                    "the upgrade waits for it, while clients are still served");
+        } else if (!primary && waiting > (mode.equals("always") ? ArchiveBacklog.NORMAL : 0)) {
+            warning(
+                    "this standby has " + waiting + " WAL files that are not archived",
+                    "wait for them; otherwise they are kept in a directory named *.unarchived-ID");
+        }
+    }
+
+    private void checkReplicaMethods() {
+        if (instance.settings.replicaMethods.stream()
+                .noneMatch(ReplicaMethod.BaseBackupMethod.class::isInstance)) {
+            warning(
+                    "create_replica_methods lacks basebackup, so this member cannot be cloned until there is a backup of the new version",
+                    "add basebackup, or take a backup as soon as the new primary runs");
         }
     }
 

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 /// @param path not a symbolic link
 record Volume(Path path) {
 
+    static final String KEPT = ".upgraded-";
+
     private static final int LINKS_MAX = 40;
 
     /// Follows symbolic links, even to a directory that is missing in the middle of a swap.
@@ -39,7 +41,7 @@ record Volume(Path path) {
 
     /// Where a rollback keeps the upgraded data.
     Path kept(String id) {
-        return beside(".upgraded-" + id);
+        return beside(KEPT + id);
     }
 
     Path beside(String suffix) {

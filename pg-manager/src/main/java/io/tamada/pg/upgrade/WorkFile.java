@@ -1,10 +1,12 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.dcs.upgrade.UpgradeRecord.Checkpoint;
-import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
-import io.tamada.dcs.upgrade.UpgradeRecord.Programs;
 import io.tamada.ha.model.SystemId;
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
+import io.tamada.ha.upgrade.UpgradeRecord.Plan;
+import io.tamada.ha.upgrade.UpgradeRecord.Programs;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.io.StringReader;
@@ -50,6 +52,11 @@ final class WorkFile {
 
     /// Describes the data directory as it is now. Nothing is written until [#enter].
     static WorkFile of(Volume data, Plan plan, String oldBinDir) throws IOException {
+        return of(data, plan, oldBinDir, new DataDirectory(data.path()).links());
+    }
+
+    /// The same for data with these links.
+    static WorkFile of(Volume data, Plan plan, String oldBinDir, Map<String, Path> links) {
         Properties values = new Properties();
         values.setProperty("id", plan.id());
         values.setProperty("stage", Stage.NONE.name());
@@ -58,9 +65,7 @@ final class WorkFile {
         values.setProperty("old_bin_dir", oldBinDir);
         values.setProperty("new_version", Integer.toString(plan.to().version()));
         values.setProperty("new_bin_dir", plan.to().binDir());
-        new DataDirectory(data.path())
-                .links()
-                .forEach((name, target) -> values.setProperty(LINK + name, target.toString()));
+        links.forEach((name, target) -> values.setProperty(LINK + name, target.toString()));
         return new WorkFile(data, values);
     }
 
@@ -70,24 +75,29 @@ final class WorkFile {
         StringWriter text = new StringWriter();
         values.store(text, "Major upgrade of " + data.path() + " by Tamada.");
         Trees.create(data.work(), data.path());
-        boolean _ = AtomicFile.write(path(data), text.toString(), AtomicFile.OWNER_ONLY);
-        AtomicFile.sync(data.work().resolveSibling("."));
+        boolean _ = DurableFiles.write(path(data), text.toString(), DurableFiles.OWNER_ONLY);
     }
 
     /// Deletes the work directories. The record goes last, so that the deletion is completed after
     /// a crash.
     void remove() throws IOException {
         for (Volume volume : tablespaces()) {
-            Trees.delete(volume.work());
+            deleteWork(volume);
         }
         for (Volume volume : volumes()) {
             Trees.delete(volume.next());
             Trees.delete(volume.old());
         }
         for (Volume volume : volumes().reversed()) {
-            Trees.delete(volume.work());
+            deleteWork(volume);
         }
-        AtomicFile.sync(data.work().resolveSibling("."));
+    }
+
+    private static void deleteWork(Volume volume) throws IOException {
+        if (Trees.exists(volume.work())) {
+            Trees.delete(volume.work());
+            DurableFiles.sync(volume.work().resolveSibling("."));
+        }
     }
 
     private String text(String name) {
@@ -184,7 +194,7 @@ final class WorkFile {
     boolean isStarted() throws IOException {
         return stage() == Stage.JOINED
                 || (stage() == Stage.SWAPPED
-                        && !ControlBytes.of(data.path()).equals(text("control")));
+                        && !RawControl.of(data.path()).equals(text("control")));
     }
 
     /// Whether a rollback must keep the new data.
@@ -196,15 +206,35 @@ final class WorkFile {
         set("keep_new", value);
     }
 
+    /// The name under which a rollback keeps the new data.
+    String keptAs() {
+        return values.getProperty("kept_as", id());
+    }
+
+    void keptAs(String name) {
+        set("kept_as", name);
+    }
+
+    /// Whether the old primary must archive all WAL before it is parked. What `pg_upgrade` adds
+    /// afterwards is part of no backup.
+    boolean archives() {
+        return Boolean.parseBoolean(text("archives"));
+    }
+
+    void archives(boolean value) {
+        set("archives", value);
+    }
+
+    SystemId oldId() {
+        return new SystemId(text("old_system_id"));
+    }
+
+    @Nullable SystemId newId() {
+        return text("new_system_id").isEmpty() ? null : new SystemId(text("new_system_id"));
+    }
+
     LocalState.Work summary() throws IOException {
-        String newId = text("new_system_id");
         return new LocalState.Work(
-                id(),
-                new SystemId(text("old_system_id")),
-                newId.isEmpty() ? null : new SystemId(newId),
-                stage(),
-                checkpoint(),
-                isLinked(),
-                isStarted());
+                id(), oldId(), newId(), stage(), checkpoint(), isLinked(), isStarted());
     }
 }

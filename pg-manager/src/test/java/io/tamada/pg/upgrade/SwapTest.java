@@ -2,12 +2,14 @@ package io.tamada.pg.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
-import io.tamada.dcs.upgrade.UpgradeRecord.Programs;
-import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.Stage;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Plan;
+import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.ha.upgrade.UpgradeRecord.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +61,7 @@ class SwapTest {
         WorkFile work = WorkFile.of(Volume.at(data), PLAN, "/15");
         work.enter(Stage.BUILDING);
         fill(work.data().next(), Volume.at(folder.resolve("wal")).next(), 17);
-        work.built(null, ControlBytes.of(work.data().next()));
+        work.built(null, RawControl.of(work.data().next()));
         work.enter(Stage.SWAPPING);
     }
 
@@ -120,7 +122,7 @@ class SwapTest {
         upgrade.swap();
         assertThat(folder.resolve("data.upgrade/old/pg_wal/segment")).hasContent("WAL of 15");
         assertThat(folder.resolve("data.upgrade/old/global/pg_control")).doesNotExist();
-        upgrade.cleanUp();
+        upgrade.cleanUp(false);
         assertThat(files())
                 .isEqualTo(
                         Map.of(
@@ -140,7 +142,7 @@ class SwapTest {
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
     void anInterruptedSwapIsUndone(int renames) throws Exception {
         interrupt(renames);
-        upgrade.restore(PLAN);
+        upgrade.restore(UpgradeRecord.of(PLAN));
         assertThat(files()).isEqualTo(before);
     }
 
@@ -148,7 +150,7 @@ class SwapTest {
     void oldDataIsNeverRestoredOnceAServerHasRunOnItsTableFiles() throws Exception {
         upgrade.swap();
         Files.writeString(data.resolve("global/pg_control"), "in production");
-        upgrade.restore(PLAN);
+        upgrade.restore(UpgradeRecord.of(PLAN));
         assertThat(files())
                 .isEqualTo(
                         Map.of(

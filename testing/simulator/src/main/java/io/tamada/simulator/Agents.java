@@ -18,6 +18,7 @@ import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.PostgresPort;
 import io.tamada.simulator.world.SimPeers;
 import io.tamada.simulator.world.StoreClient;
+import io.tamada.simulator.world.UpgradePort;
 import io.tamada.simulator.world.World;
 import java.time.Duration;
 import java.util.List;
@@ -132,7 +133,9 @@ final class Agents implements Supervisor {
                 .scope("sim")
                 .member(me)
                 .store(variant.store(store, time))
-                .postgres(variant.postgres(new PostgresPort(world, machine)))
+                .postgres(
+                        new UpgradePort(
+                                variant.postgres(new PostgresPort(world, machine)), world, machine))
                 .peers(variant.peers(new SimPeers(world, machine)))
                 .watchdog(
                         setup.guarded()

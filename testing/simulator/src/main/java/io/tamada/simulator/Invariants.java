@@ -18,6 +18,7 @@ import io.tamada.simulator.invariant.SwitchoverLosesNothing;
 import io.tamada.simulator.invariant.TextsAreComplete;
 import io.tamada.simulator.invariant.TimelineGrows;
 import io.tamada.simulator.invariant.TimelineUnique;
+import io.tamada.simulator.invariant.UpgradeLosesNothing;
 import io.tamada.simulator.invariant.WaitsEnd;
 import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
@@ -38,6 +39,7 @@ final class Invariants {
                         new TimelineGrows(judgement),
                         new TimelineUnique(judgement),
                         new SwitchoverLosesNothing(judgement),
+                        new UpgradeLosesNothing(judgement),
                         new BeliefsAreChecked(judgement),
                         new NoConfirmedCommitLost(judgement),
                         new OneBootstrap(judgement),

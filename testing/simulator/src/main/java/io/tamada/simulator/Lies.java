@@ -279,6 +279,7 @@ final class Lies {
                 o.missingWal(),
                 o.data(),
                 o.origin(),
+                o.upgrade(),
                 o.health(),
                 ping,
                 o.leaving(),

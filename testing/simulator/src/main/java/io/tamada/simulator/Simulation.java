@@ -13,6 +13,7 @@ import io.tamada.simulator.world.PostgresServer;
 import io.tamada.simulator.world.Story;
 import io.tamada.simulator.world.World;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
@@ -36,6 +37,9 @@ public final class Simulation {
 
     private static final int RESTART_ONE_IN = 8;
 
+    /// Two clusters in ten have major upgrades among their episodes.
+    private static final Set<Long> UPGRADED = Set.of(4L, 8L);
+
     /// A strong reference, so that the logger stays disabled. The trace shows the engines'
     /// decisions.
     private static final Logger ENGINE_LOG = silenced();
@@ -54,6 +58,7 @@ public final class Simulation {
     private final Epilogue epilogue;
     private final TransitionFaults transitions;
     private final StandbyPeriod standby;
+    private final UpgradePeriod upgrade;
 
     /// @param members the number of members; 0 lets the seed choose
     public Simulation(long seed, int members, double hours, Variant variant, Story story) {
@@ -82,7 +87,11 @@ public final class Simulation {
         this.epilogue = new Epilogue(world, judgement, faults, clients, PAUSE, setup);
         this.transitions = new TransitionFaults(world, faults, setup);
         this.standby = new StandbyPeriod(world, judgement, faults, setup);
-        agents.onDecision(transitions::decided);
+        this.upgrade = new UpgradePeriod(world, judgement, faults, operators, liveness, setup);
+        agents.onDecision((machine, decision) -> {
+            transitions.decided(machine, decision);
+            upgrade.decided(decision);
+        });
     }
 
     static Logger silenced() {
@@ -149,6 +158,11 @@ public final class Simulation {
             } else if (demotes && scheduler.nowNanos() > lengthNanos / 4) {
                 demotes = false;
                 demoteCluster();
+            } else if (UPGRADED.contains(seed % STANDBY_ONE_IN)
+                    && !standby.isOn()
+                    && members().size() == setup.members().size()
+                    && scheduler.random().nextInt(5) > 0) {
+                upgradeCluster();
             } else if (leader != null && !standby.isOn() && scheduler.random().nextInt(3) == 0) {
                 transition(leader);
             } else {
@@ -187,6 +201,15 @@ public final class Simulation {
         pass(120 + 10L * setup.ttlSeconds());
         faults.heal();
         return recovered();
+    }
+
+    private void upgradeCluster() {
+        pass(7L * setup.ttlSeconds());
+        faults.heal();
+        Machine primary = recovered() ? liveness.leader() : null;
+        if (primary != null) {
+            upgrade.run(primary);
+        }
     }
 
     private void demoteCluster() {

@@ -12,12 +12,15 @@ import io.tamada.client.internal.InvalidRequest;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.upgrade.UpgradeCodec;
-import io.tamada.dcs.upgrade.UpgradeRecord;
-import io.tamada.dcs.upgrade.UpgradeRecord.Phase;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.upgrade.DataOffer;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeCommands;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -44,12 +47,21 @@ public final class MajorUpgrade {
     private static final DateTimeFormatter ID =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
-    private static final String REQUESTED = "an operator requested it";
 
     private final ClusterAccess access;
+    private final boolean assumeStopped;
     private @Nullable UpgradePlanner planner;
 
     public MajorUpgrade(ClusterAccess access) {
+        this(access, false);
+    }
+
+    /// Creates the commands.
+    ///
+    /// @param assumeStopped whether the operator has confirmed that absent members' servers are
+    ///   stopped
+    public MajorUpgrade(ClusterAccess access, boolean assumeStopped) {
+        this.assumeStopped = assumeStopped;
         this.access = access;
     }
 
@@ -149,11 +161,13 @@ public final class MajorUpgrade {
                                                 .collect(Collectors.joining("; ")));
                             });
                     return new UpgradeStatus(
-                            UpgradeStatus.Phase.valueOf(record.phase().name()),
+                            record.phase() == Phase.RESUMING
+                                    ? UpgradeStatus.Phase.OPENING
+                                    : UpgradeStatus.Phase.valueOf(record.phase().name()),
                             record.plan().from().version(),
                             record.plan().to().version(),
                             members,
-                            record.note());
+                            (record.note() + "\n" + advice(group, record)).strip());
                 });
     }
 
@@ -187,32 +201,54 @@ public final class MajorUpgrade {
     }
 
     private UpgradeRecord rolledBack(GroupView group, UpgradeRecord record) {
-        MemberName held = record.plan().held();
-        MemberName successor = record.successor();
-        if (record.phase() == Phase.FINISHED) {
-            throw new InvalidRequest("The upgrade is finished, so there is no way back");
+        return accepted(commands(group, record).rollBack(assumeStopped));
+    }
+
+    private static UpgradeRecord accepted(UpgradeCommands.Result result) {
+        return switch (result) {
+            case UpgradeCommands.Accepted(UpgradeRecord next) -> next;
+            case UpgradeCommands.Refused(String reason) -> throw new InvalidRequest(reason);
+        };
+    }
+
+    private UpgradeCommands commands(GroupView group, UpgradeRecord record) {
+        Map<MemberName, DataOffer> offers = new TreeMap<>();
+        for (MemberStatus member :
+                record.phase().isTentative() ? List.<MemberStatus>of() : group.members()) {
+            Map<String, @Nullable Object> facts = facts(access, member);
+            if (!facts.isEmpty()) {
+                offers.put(member.name(), DataOffer.parse(ConfigDocument.of(facts)));
+            }
         }
-        if (record.phase().isTentative()) {
-            return record.abandoned(REQUESTED);
+        return new UpgradeCommands(record, group.view(), group.settings(), offers);
+    }
+
+    /// Names the command that a cluster without a primary needs; empty if there is none.
+    private String advice(GroupView group, UpgradeRecord record) {
+        UpgradeCommands.Remedy remedy = commands(group, record).remedy();
+        if (remedy == null) {
+            return "";
         }
-        // The held standby can replace a leader that was lost during its own rollback.
-        if (record.phase() == Phase.ROLLED_BACK
-                || (successor != null
-                        && (successor.equals(held) || group.view().member(successor) != null))) {
-            return record;
-        }
-        if (held == null) {
-            throw new InvalidRequest(
-                    "No standby was held on the old version, so there is no way back; restore a backup");
-        }
-        MemberStatus member = group.view().member(held);
-        if (member == null || !Boolean.TRUE.equals(facts(access, member).get("way_back"))) {
-            throw new InvalidRequest(
-                    held
-                            + " cannot take over: its agent must respond, and it needs its old data and the programs of version "
-                            + record.plan().from().version());
-        }
-        return record.revertingTo(held, REQUESTED);
+        String upgrade = "tamadactl upgrade " + access.dcs().name();
+        String condition =
+                "If the absent members do not return"
+                        + (remedy.assumeStopped() ? " and their servers are stopped, " : ", ")
+                        + remedy.member()
+                        + " can take over, without the commits that only they have. Run: ";
+        return switch (remedy.kind()) {
+                    case RESUME ->
+                            "No server is started while the cluster is paused. Run: tamadactl resume "
+                                    + access.dcs().name();
+                    case ROLL_BACK -> condition + upgrade + " --rollback";
+                    case FINISH -> condition + upgrade + " --finish";
+                    case FAIL_OVER ->
+                            condition
+                                    + "tamadactl failover "
+                                    + access.dcs().name()
+                                    + " --candidate "
+                                    + remedy.member();
+                }
+                + (remedy.assumeStopped() ? " --assume-stopped" : "");
     }
 
     /// Returns the response to `GET /upgrade`; empty if there is none.
@@ -230,29 +266,23 @@ public final class MajorUpgrade {
 
     /// Gives up the way back.
     public OperationResult finish() {
-        return change(Phase.FINISHED, MajorUpgrade::finished);
+        return change(Phase.FINISHED, this::finished);
     }
 
-    /// Throws [InvalidRequest] if the upgrade cannot be finished now.
-    public void checkFinish() {
+    /// Returns the member that would take over with its upgraded data, in place of a rollback;
+    /// empty for an ordinary finish.
+    ///
+    /// @throws InvalidRequest if the upgrade cannot be finished now
+    public Optional<String> checkFinish() {
         GroupView group = access.dcs().read();
-        var _ = finished(group, record(group));
+        UpgradeRecord next = finished(group, record(group));
+        return next.phase() == Phase.RESUMING
+                ? Optional.of(String.valueOf(next.successor()))
+                : Optional.empty();
     }
 
-    private static UpgradeRecord finished(GroupView group, UpgradeRecord record) {
-        MemberStatus leader = group.leader();
-        if (!record.phase().isUpgraded()) {
-            throw new InvalidRequest("The cluster does not run the new version; see --status");
-        }
-        if (leader == null || !leader.isRunning() || !leader.isPrimary()) {
-            throw new InvalidRequest(
-                    "The way back is kept while the new version has no running primary");
-        }
-        if (group.settings().paused()) {
-            throw new InvalidRequest(
-                    "The cluster is paused, so the held standby would not start; run tamadactl resume");
-        }
-        return record.in(Phase.FINISHED);
+    private UpgradeRecord finished(GroupView group, UpgradeRecord record) {
+        return accepted(commands(group, record).finish(assumeStopped));
     }
 
     private static UpgradeRecord record(GroupView group) {

@@ -7,11 +7,6 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Sizes;
 import io.tamada.dcs.Json;
-import io.tamada.dcs.upgrade.MemberCheck;
-import io.tamada.dcs.upgrade.UpgradeCodec;
-import io.tamada.dcs.upgrade.UpgradeRecord;
-import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
-import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Errors;
@@ -19,6 +14,11 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Plan;
+import io.tamada.ha.upgrade.UpgradeRecord.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -158,7 +158,7 @@ final class UpgradePlanner {
             roles.put(standby.name(), whyClone(standby).isEmpty() ? Role.LINK : Role.CLONE);
         }
         if (options.wayBack()) {
-            hold(standbys);
+            hold(standbys, ownSyncNeed(ofLeader));
         } else {
             warning(
                     CLUSTER,
@@ -175,17 +175,31 @@ final class UpgradePlanner {
                     CLUSTER,
                     "in strict synchronous mode no commit would return, because no synchronous standby gets the new version at once",
                     "add a standby, or use --no-hold");
-        } else if (!group.settings().replication().isSynchronous()
-                && group.settings()
-                                .document()
-                                .at("postgresql", "parameters", "synchronous_standby_names")
-                        instanceof String names
-                && !names.isBlank()) {
-            warning(
-                    CLUSTER,
-                    "commits wait until the standbys in synchronous_standby_names have the new version",
-                    "do not hold one of them");
         }
+        MemberCheck.SyncNeed sync = ownSyncNeed(ofLeader);
+        long atOnce =
+                standbys.stream()
+                        .filter(standby ->
+                                roles.get(standby.name()) == Role.LINK
+                                        && sync.standbys().contains(standby.name().value()))
+                        .count();
+        if (atOnce < sync.count()) {
+            problem(
+                    CLUSTER,
+                    "commits would wait: the primary's synchronous_standby_names needs "
+                            + sync.count()
+                            + " of its standbys, but "
+                            + atOnce
+                            + " would get the new version at once",
+                    "hold another standby, use --no-hold, or change that parameter");
+        }
+    }
+
+    /// In synchronous mode the agent chooses the standbys.
+    private MemberCheck.SyncNeed ownSyncNeed(MemberCheck ofLeader) {
+        return group.settings().replication().isSynchronous()
+                ? MemberCheck.SyncNeed.NONE
+                : ofLeader.sync();
     }
 
     private MemberCheck check(MemberStatus member) {
@@ -201,7 +215,7 @@ final class UpgradePlanner {
     }
 
     /// Prefers a standby that may lead, and that the upgraded cluster misses least.
-    private void hold(List<MemberStatus> standbys) {
+    private void hold(List<MemberStatus> standbys, MemberCheck.SyncNeed sync) {
         String wanted = options.held();
         MemberStatus held =
                 standbys.stream()
@@ -213,6 +227,8 @@ final class UpgradePlanner {
                         .min(
                                 Comparator.<MemberStatus, Boolean>comparing(
                                                 standby -> standby.tags().noFailover())
+                                        .thenComparing(standby ->
+                                                sync.standbys().contains(standby.name().value()))
                                         .thenComparing(standby -> !standby.tags().noSync())
                                         .thenComparing(standby ->
                                                 group.view().sync().value().lists(standby.name()))
@@ -235,6 +251,26 @@ final class UpgradePlanner {
                     CLUSTER,
                     "the only standby is the way back, so there is no failover until --finish",
                     "use --no-hold to have failover instead of the way back");
+        } else if (!held.tags().noFailover()
+                && standbys.stream()
+                        .allMatch(standby ->
+                                standby.equals(held)
+                                        || standby.tags().noFailover()
+                                        || (standby.tags().noSync()
+                                                && group.settings()
+                                                        .replication()
+                                                        .isSynchronous()))) {
+            warning(
+                    CLUSTER,
+                    held.name()
+                            + " is the way back and the other standbys are tagged nofailover or nosync, so there is no failover until --finish",
+                    "use --hold to hold one of those, or --no-hold");
+        }
+        if (held.tags().noFailover()) {
+            warning(
+                    held.name(),
+                    "a rollback promotes it, although it is tagged nofailover",
+                    "hold another standby if it must never lead");
         }
     }
 
@@ -256,7 +292,7 @@ final class UpgradePlanner {
         }
         if (!whyClone(standby).isEmpty()) {
             warning(standby.name(), "it will be cloned, because " + whyClone(standby), "");
-            if (check.freeBytes() < check.dataBytes()) {
+            if (check.whyClone().isEmpty() && check.freeBytes() < check.dataBytes()) {
                 problem(
                         standby.name(),
                         "a clone needs "

@@ -4,17 +4,17 @@ import io.tamada.client.ClientException;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.internal.ClusterAccess;
-import io.tamada.dcs.upgrade.UpgradeCodec;
-import io.tamada.dcs.upgrade.UpgradeRecord;
-import io.tamada.dcs.upgrade.UpgradeRecord.Phase;
-import io.tamada.dcs.upgrade.UpgradeRecord.Progress;
-import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeCommands;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeRecord.Phase;
+import io.tamada.ha.upgrade.UpgradeRecord.Progress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +138,11 @@ final class UpgradeWatch {
             case UPGRADED -> "Version " + to + " accepts writes";
             case FINISHED -> "Finishing the upgrade";
             case REVERTING -> "Stopping version " + to;
+            case RESUMING ->
+                    "Giving up the rollback, and starting version "
+                            + to
+                            + " on "
+                            + record.successor();
             case ROLLED_BACK -> "Returning to version " + from;
         };
     }
@@ -148,33 +153,29 @@ final class UpgradeWatch {
             case WAITING -> "";
             case PARKED -> "stopped at the shutdown checkpoint";
             case BEHIND -> "stopped before the shutdown checkpoint";
-            case LINKED -> "upgraded, with its own table files";
-            case CLONED -> "upgraded by a clone";
+            case LINKED -> "has the new version, with its own table files";
+            case CLONED -> "gets the new version by a clone";
             case STOPPED -> "stopped";
             case DONE -> "done";
         };
     }
 
-    /// Whether a primary runs and every member that is present has done its part. A clone may go
-    /// on, except when the old data is to be deleted.
+    /// Whether a primary runs and every member that is present has done its part. A clone may go on
+    /// after a rollback.
     private static boolean isSettled(UpgradeRecord record, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         if (leader == null || !leader.isRunning() || !leader.isPrimary()) {
             return false;
         }
+        List<MemberName> behind = UpgradeCommands.notUpgraded(record, view);
         return view.members().values().stream()
                 .filter(member -> record.plan().roles().containsKey(member.name()))
                 .allMatch(member -> {
                     Progress progress = record.progressOf(member.name());
                     return switch (record.phase()) {
-                        case UPGRADED ->
-                                record.analyzed()
-                                        && (record.plan().roleOf(member.name()) == Role.HOLD
-                                                || progress == Progress.CLONED
-                                                || (progress == Progress.LINKED
-                                                        && member.isRunning()));
+                        case UPGRADED -> record.analyzed() && !behind.contains(member.name());
                         case FINISHED, ROLLED_BACK -> progress == Progress.DONE;
-                        case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING -> false;
+                        case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING, RESUMING -> false;
                     };
                 });
     }
@@ -213,7 +214,7 @@ final class UpgradeWatch {
                                     : "The upgraded data is kept in DATA_DIR.upgraded-"
                                             + plan.id()
                                             + ".");
-            case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING -> title(record);
+            case PREPARING, STOPPING, CONVERTING, OPENING, REVERTING, RESUMING -> title(record);
         };
     }
 }

@@ -5,6 +5,8 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.Machine;
@@ -69,8 +71,23 @@ public final class Judgement {
         lossAccepted.put(machine, world.scheduler().nowNanos() + ORDER_LASTS_NANOS);
     }
 
+    /// An operator has chosen this member to take over with the other major version.
+    boolean isSuccessor(Machine machine) {
+        UpgradeRecord record = upgrade();
+        return record != null
+                && record.phase().isTakeover()
+                && !record.isLossless()
+                && machine.member().equals(record.successor());
+    }
+
+    /// The record of a major upgrade; null if there is none.
+    public @Nullable UpgradeRecord upgrade() {
+        return world.store().value("upgrade") == null ? null : UpgradeCodec.decode(view());
+    }
+
     boolean isLossAcceptedOn(Machine machine) {
-        return lossAccepted.getOrDefault(machine.name(), -1L) >= world.scheduler().nowNanos();
+        return isSuccessor(machine)
+                || lossAccepted.getOrDefault(machine.name(), -1L) >= world.scheduler().nowNanos();
     }
 
     /// Records that an operator asked this member to discard its data.

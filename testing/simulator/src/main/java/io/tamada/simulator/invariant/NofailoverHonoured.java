@@ -19,7 +19,9 @@ public final class NofailoverHonoured extends Watching {
     public void promoting(PostgresServer server, Branch branch, long position) {
         String name = server.machine().name();
         boolean bornHere = branch.parent() == null && judgement().acknowledgedBranches().isEmpty();
-        if (tags.apply(name).noFailover() && !bornHere) {
+        if (tags.apply(name).noFailover()
+                && !bornHere
+                && !judgement().isSuccessor(server.machine())) {
             violated(name + " was promoted though it is tagged nofailover");
         }
     }

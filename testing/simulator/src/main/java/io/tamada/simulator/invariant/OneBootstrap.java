@@ -1,13 +1,16 @@
 package io.tamada.simulator.invariant;
 
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.simulator.world.Branch;
 import io.tamada.simulator.world.DataDirectory;
 import io.tamada.simulator.world.PostgresServer;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster is bootstrapped once: all acknowledged commits have the same system identifier, which
-/// `/initialize` holds from then on.
+/// `/initialize` holds from then on. Only a major upgrade or its rollback changes it.
 public final class OneBootstrap extends Watching {
 
     private @Nullable SystemId born;
@@ -20,6 +23,13 @@ public final class OneBootstrap extends Watching {
     /// While `/initialize` identifies no cluster, a member with an empty disk may bootstrap
     /// another.
     private void storeChanged(String key, @Nullable String value) {
+        UpgradeRecord upgrade = key.equals("initialize") ? judgement().upgrade() : null;
+        if (upgrade != null
+                && (upgrade.phase() == UpgradeRecord.Phase.OPENING || upgrade.phase().isTakeover())
+                && Stream.of(upgrade.plan().oldId(), upgrade.newId())
+                        .anyMatch(id -> String.valueOf(id).equals(value))) {
+            born = new SystemId(Objects.requireNonNull(value));
+        }
         SystemId cluster = born;
         if (cluster != null && key.equals("initialize") && !cluster.value().equals(value)) {
             violated(

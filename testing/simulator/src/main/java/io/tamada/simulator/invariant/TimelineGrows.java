@@ -27,7 +27,8 @@ public final class TimelineGrows extends Watching {
     @Override
     public void promoting(PostgresServer server, Branch branch, long position) {
         Branch known = history;
-        if (known != null && couldNotBeKnown(known)) {
+        if (known != null
+                && (couldNotBeKnown(known) || judgement().isSuccessor(server.machine()))) {
             forgiven = known;
         }
         if (known != null
@@ -63,7 +64,7 @@ public final class TimelineGrows extends Watching {
         begunNanos = now;
         lastNanos = now;
         if (known != null
-                && !branch.lineage().contains(known)
+                && branch.reachInto(known, position) < 0
                 && !judgement().isLossAcceptedOn(server.machine())) {
             // The history forked before the last leader's branch. This is allowed only as a loss,
             // which the other invariants check.

@@ -8,13 +8,19 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Invariant 13: no two promotions take the same timeline number, unless a restored DCS has
-/// forgotten the first.
+/// forgotten the first, or they belong to different major versions.
 public final class TimelineUnique extends Watching {
 
     private final Map<Integer, Branch> byNumber = new HashMap<>();
 
     public TimelineUnique(Judgement judgement) {
         super(judgement);
+        world().store()
+                .observe((key, _) -> {
+                    if (key.equals("initialize")) {
+                        byNumber.clear();
+                    }
+                });
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tamada.simulator.invariant;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.policy.Rule;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Obstruction;
@@ -76,7 +77,12 @@ public final class WaitsEnd extends Watching {
                 status.postgres() instanceof LocalPostgres.Primary
                         || (status.postgres() instanceof LocalPostgres.Standby s
                                 && s.isStreaming());
-        return !well && status.task() == null && status.alarm() == null && status.view() != null;
+        return !well
+                && (status.task() == null
+                        || (Rule.MAJOR_UPGRADE.label().equals(status.rule())
+                                && String.valueOf(status.taskDetail()).startsWith("waiting")))
+                && status.alarm() == null
+                && status.view() != null;
     }
 
     private static boolean isStuck(PostgresServer server, HaStatus status) {

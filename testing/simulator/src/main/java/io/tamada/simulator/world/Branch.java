@@ -16,6 +16,7 @@ public final class Branch {
     private final long forkAt;
     private final DataDirectory writer;
     private final long promotedAt;
+    private boolean converted;
     private long end;
     private long acknowledgedUpTo = -1;
 
@@ -38,8 +39,16 @@ public final class Branch {
         return timeline;
     }
 
+    /// Returns the first branch of an upgraded cluster. It has this branch's commits up to the
+    /// position, but none of its timelines.
+    Branch converted(long position, DataDirectory upgraded) {
+        Branch first = new Branch(1, this, position, upgraded, 0);
+        first.converted = true;
+        return first;
+    }
+
     public @Nullable Branch parent() {
-        return parent;
+        return converted ? null : parent;
     }
 
     /// The position at which it forked from its parent.
@@ -99,7 +108,7 @@ public final class Branch {
     /// This branch and its ancestors, newest first.
     public List<Branch> lineage() {
         List<Branch> all = new ArrayList<>();
-        for (Branch b = this; b != null; b = b.parent) {
+        for (Branch b = this; b != null; b = b.parent()) {
             all.add(b);
         }
         return all;

@@ -35,6 +35,8 @@ public final class DataDirectory {
     enum Partial {
         CLONE,
         REWIND,
+        /// Its table files do not match its catalogs.
+        UPGRADE,
         /// Complete, but without roles: no client can log in.
         BOOTSTRAP
     }

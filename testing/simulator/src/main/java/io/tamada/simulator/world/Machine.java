@@ -16,6 +16,7 @@ public final class Machine {
     private final SimClock clock;
     private final PostgresServer postgres;
     private final LeaseGuard guard;
+    private final UpgradeFiles upgradeFiles = new UpgradeFiles();
     private final List<Runnable> deferred = new ArrayList<>();
     private boolean inService = true;
     private boolean powered = true;
@@ -59,6 +60,10 @@ public final class Machine {
 
     public PostgresServer postgres() {
         return postgres;
+    }
+
+    public UpgradeFiles upgradeFiles() {
+        return upgradeFiles;
     }
 
     public LeaseGuard guard() {

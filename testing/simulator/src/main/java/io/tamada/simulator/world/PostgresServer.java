@@ -46,6 +46,7 @@ public final class PostgresServer {
     private boolean primaryBefore;
     private long phaseSince;
     private long incarnation;
+    private long starts;
     private boolean hung;
     private boolean waitsForClients;
     private final Set<Obstruction> obstructions = EnumSet.noneOf(Obstruction.class);
@@ -121,6 +122,10 @@ public final class PostgresServer {
 
     long phaseSince() {
         return phaseSince;
+    }
+
+    long starts() {
+        return starts;
     }
 
     long incarnation() {
@@ -274,7 +279,7 @@ public final class PostgresServer {
         }
     }
 
-    void install(DataDirectory made) {
+    void install(@Nullable DataDirectory made) {
         data = made;
     }
 
@@ -297,6 +302,7 @@ public final class PostgresServer {
         }
         DataDirectory d = data;
         machine.oracle().starting(this, d);
+        starts++;
         d.overridingNames = null;
         stoppedToHandOver = false;
         incarnation++;

@@ -1,17 +1,18 @@
-package io.tamada.dcs.upgrade;
+package io.tamada.ha.upgrade;
 
-import io.tamada.dcs.upgrade.UpgradeRecord.Checkpoint;
-import io.tamada.dcs.upgrade.UpgradeRecord.Phase;
-import io.tamada.dcs.upgrade.UpgradeRecord.Plan;
-import io.tamada.dcs.upgrade.UpgradeRecord.Programs;
-import io.tamada.dcs.upgrade.UpgradeRecord.Progress;
-import io.tamada.dcs.upgrade.UpgradeRecord.Role;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
+import io.tamada.ha.upgrade.UpgradeRecord.Phase;
+import io.tamada.ha.upgrade.UpgradeRecord.Plan;
+import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.ha.upgrade.UpgradeRecord.Progress;
+import io.tamada.ha.upgrade.UpgradeRecord.Role;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +43,8 @@ public final class UpgradeCodec {
         out.put("successor", text(record.successor()));
         out.put("analyzed", record.analyzed());
         out.put("note", record.note());
+        out.put("first_commit", text(record.firstCommit()));
+        out.put("unfenced", record.unfenced());
         return new DcsEntry.Upgrade(ConfigDocument.of(out));
     }
 
@@ -82,7 +85,9 @@ public final class UpgradeCodec {
                 in.at("new_system_id") instanceof String id ? new SystemId(id) : null,
                 in.at("successor") instanceof String name ? MemberName.of(name) : null,
                 Boolean.TRUE.equals(in.at("analyzed")),
-                text(in, "note"));
+                text(in, "note"),
+                in.at("first_commit") instanceof String commit ? Lsn.parse(commit) : null,
+                Boolean.TRUE.equals(in.at("unfenced")));
     }
 
     private static @Nullable String text(@Nullable Object value) {

@@ -1,4 +1,4 @@
-package io.tamada.dcs.upgrade;
+package io.tamada.ha.upgrade;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Lsn;
@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a major upgrade, stored in the `/upgrade` key and changed only by compare-and-set.
@@ -17,10 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param progress what each member has reported; [Progress#WAITING] if it is missing
 /// @param checkpoint the shutdown checkpoint of the old primary; null before it has stopped
 /// @param newId the system identifier of the upgraded data; null before [Phase#OPENING]
-/// @param successor the member that leads after a rollback; null unless the keys of the DCS must be
-///   changed back
+/// @param successor the member that leads after a [takeover][Phase#isTakeover()]; null if there was
+///   none
 /// @param analyzed whether the planner statistics have been rebuilt
 /// @param note why the upgrade was rolled back, or what is left for the operator; may be empty
+/// @param firstCommit the WAL position after a commit of the new version; null before it
+/// @param unfenced whether the cluster was paused after a fenced primary was last seen. An expired
+///   lease then does not prove that a server has stopped
 public record UpgradeRecord(
         Plan plan,
         Phase phase,
@@ -29,10 +33,15 @@ public record UpgradeRecord(
         @Nullable SystemId newId,
         @Nullable MemberName successor,
         boolean analyzed,
-        String note) {
+        String note,
+        @Nullable Lsn firstCommit,
+        boolean unfenced) {
 
     /// The alarm of the held standby, which is stopped until the operator decides.
     public static final AlarmCode UNFINISHED = AlarmCode.warning("upgrade_unfinished");
+
+    /// An upgrade or a rollback has stalled.
+    public static final AlarmCode STALLED = AlarmCode.critical("upgrade_stalled");
 
     /// The record is read in every HA cycle, so it stays small.
     private static final int NOTE_MAX = 2000;
@@ -54,7 +63,15 @@ public record UpgradeRecord(
         /// All servers stop, and the successor takes over with the old data.
         REVERTING,
         /// The old version serves clients again.
-        ROLLED_BACK;
+        ROLLED_BACK,
+        /// A rollback cannot be completed. All servers stop, and the successor takes over with the
+        /// upgraded data. [#FINISHED] follows.
+        RESUMING;
+
+        /// Whether all servers stop for a successor with the other version.
+        public boolean isTakeover() {
+            return this == REVERTING || this == RESUMING;
+        }
 
         /// Whether no server of the new version can have accepted a write, and the other keys of
         /// the DCS are unchanged.
@@ -182,7 +199,8 @@ public record UpgradeRecord(
 
     /// Returns the record that starts an upgrade.
     public static UpgradeRecord of(Plan plan) {
-        return new UpgradeRecord(plan, Phase.PREPARING, Map.of(), null, null, null, false, "");
+        return new UpgradeRecord(
+                plan, Phase.PREPARING, Map.of(), null, null, null, false, "", null, false);
     }
 
     public Progress progressOf(MemberName name) {
@@ -191,7 +209,7 @@ public record UpgradeRecord(
 
     /// Whether a rollback discards no commit, because the new primary never started.
     public boolean isLossless() {
-        return successor == null || successor.equals(plan.leader());
+        return phase != Phase.RESUMING && (successor == null || successor.equals(plan.leader()));
     }
 
     /// Whether the member may still have data of the other version, so that its timeline and WAL
@@ -205,39 +223,121 @@ public record UpgradeRecord(
                         && progress.getOrDefault(name, Progress.DONE) != Progress.DONE;
     }
 
+    /// Returns the cluster that a successor continues.
+    public @Nullable SystemId target() {
+        return phase == Phase.REVERTING ? plan.oldId() : newId;
+    }
+
+    /// Whether a standby of the new version at this position has replayed one of its commits.
+    public boolean isReplayedAt(@Nullable Lsn position) {
+        // A leader with release 0.2.0 records no commit.
+        return position != null
+                && (firstCommit == null ? analyzed : !position.isBefore(firstCommit));
+    }
+
     public UpgradeRecord in(Phase next) {
-        return new UpgradeRecord(
-                plan, next, progress, checkpoint, newId, successor, analyzed, note);
+        return changed(draft -> draft.phase = next);
     }
 
     public UpgradeRecord with(MemberName name, Progress reached) {
-        Map<MemberName, Progress> all = new TreeMap<>(progress);
-        all.put(name, reached);
-        return new UpgradeRecord(plan, phase, all, checkpoint, newId, successor, analyzed, note);
+        return changed(draft -> draft.progress.put(name, reached));
     }
 
     public UpgradeRecord converting(Checkpoint shutdown) {
-        return new UpgradeRecord(
-                plan, Phase.CONVERTING, progress, shutdown, null, null, false, note);
+        return changed(draft -> draft.checkpoint = shutdown).in(Phase.CONVERTING);
     }
 
     public UpgradeRecord opening(SystemId upgraded) {
-        return new UpgradeRecord(
-                plan, Phase.OPENING, progress, checkpoint, upgraded, null, false, note);
+        return changed(draft -> draft.newId = upgraded).in(Phase.OPENING);
+    }
+
+    public UpgradeRecord committed(Lsn position) {
+        return changed(draft -> draft.firstCommit = position);
+    }
+
+    public UpgradeRecord unfenced(boolean value) {
+        return changed(draft -> draft.unfenced = value);
     }
 
     public UpgradeRecord analyzed(String advice) {
-        return new UpgradeRecord(plan, phase, progress, checkpoint, newId, successor, true, advice);
+        return changed(draft -> {
+            draft.analyzed = true;
+            draft.note = advice;
+        });
     }
 
     /// Gives up an upgrade that is still [tentative][Phase#isTentative()].
     public UpgradeRecord abandoned(String reason) {
-        return new UpgradeRecord(
-                plan, Phase.ROLLED_BACK, progress, checkpoint, null, null, false, reason);
+        return changed(draft -> draft.note = reason).in(Phase.ROLLED_BACK);
     }
 
     public UpgradeRecord revertingTo(MemberName next, String reason) {
+        return withoutProgress()
+                .changed(draft -> {
+                    draft.successor = next;
+                    draft.note = reason;
+                })
+                .in(Phase.REVERTING);
+    }
+
+    public UpgradeRecord resumingWith(MemberName next) {
+        return revertingTo(next, "")
+                .changed(draft -> {
+                    draft.firstCommit = null;
+                    draft.analyzed = false;
+                })
+                .in(Phase.RESUMING);
+    }
+
+    /// Ends a takeover.
+    public UpgradeRecord takenOver() {
+        return phase == Phase.REVERTING
+                ? in(Phase.ROLLED_BACK)
+                : withoutProgress().in(Phase.FINISHED);
+    }
+
+    /// A member that stopped for an earlier takeover may run again.
+    private UpgradeRecord withoutProgress() {
+        return changed(draft -> draft.progress.replaceAll((_, _) -> Progress.WAITING));
+    }
+
+    private UpgradeRecord changed(Consumer<Draft> change) {
+        Draft d = new Draft(this);
+        change.accept(d);
         return new UpgradeRecord(
-                plan, Phase.REVERTING, progress, checkpoint, newId, next, analyzed, reason);
+                plan,
+                d.phase,
+                d.progress,
+                d.checkpoint,
+                d.newId,
+                d.successor,
+                d.analyzed,
+                d.note,
+                d.firstCommit,
+                d.unfenced);
+    }
+
+    private static final class Draft {
+        Phase phase;
+        final Map<MemberName, Progress> progress;
+        @Nullable Checkpoint checkpoint;
+        @Nullable SystemId newId;
+        @Nullable MemberName successor;
+        boolean analyzed;
+        String note;
+        @Nullable Lsn firstCommit;
+        boolean unfenced;
+
+        Draft(UpgradeRecord from) {
+            phase = from.phase;
+            progress = new TreeMap<>(from.progress);
+            checkpoint = from.checkpoint;
+            newId = from.newId;
+            successor = from.successor;
+            analyzed = from.analyzed;
+            note = from.note;
+            firstCommit = from.firstCommit;
+            unfenced = from.unfenced;
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.tamada.pg.upgrade;
+package io.tamada.ha.upgrade;
 
 /// How far the upgrade of the local data has come, in order.
 public enum Stage {
@@ -19,7 +19,14 @@ public enum Stage {
     /// A rollback moves the new data out of the way.
     LEAVING,
     /// A rollback puts the old data back.
-    RESTORING;
+    RESTORING,
+    /// The upgraded data that a rollback has kept is brought back.
+    RECOVERING;
+
+    /// Whether the data directory has one complete version, or nothing.
+    public boolean isWhole() {
+        return isUnchanged() || this == SWAPPED || this == JOINED;
+    }
 
     /// Whether the data directory may be managed as usual.
     public boolean isSettled() {

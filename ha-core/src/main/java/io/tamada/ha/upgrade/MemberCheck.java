@@ -1,7 +1,8 @@
-package io.tamada.dcs.upgrade;
+package io.tamada.ha.upgrade;
 
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +14,7 @@ import java.util.Map;
 /// @param delayed whether this standby replays WAL late on purpose
 /// @param dataBytes the size of all databases
 /// @param freeBytes the free space on the file system of the data directory
-/// @param freeWalBytes the free space on the file system of the WAL
+/// @param freeWalBytes the free space on the file system of the WAL, once that has its full size
 public record MemberCheck(
         UpgradeRecord.Programs from,
         UpgradeRecord.Programs to,
@@ -22,7 +23,16 @@ public record MemberCheck(
         long dataBytes,
         long freeBytes,
         long freeWalBytes,
+        SyncNeed sync,
         List<Remark> remarks) {
+
+    /// What the primary's `synchronous_standby_names` requires, wherever it is set.
+    ///
+    /// @param count how many standbys must acknowledge a commit
+    /// @param standbys the connected standbys that can
+    public record SyncNeed(int count, List<String> standbys) {
+        public static final SyncNeed NONE = new SyncNeed(0, List.of());
+    }
 
     /// One finding.
     ///
@@ -35,36 +45,41 @@ public record MemberCheck(
 
     /// Returns the JSON form.
     public Map<String, Object> document() {
-        return Map.of(
-                "old_version",
-                from.version(),
-                "old_bin_dir",
-                from.binDir(),
-                "new_version",
-                to.version(),
-                "new_bin_dir",
-                to.binDir(),
-                "why_clone",
-                whyClone,
-                "delayed",
-                delayed,
-                "data_bytes",
-                dataBytes,
-                "free_bytes",
-                freeBytes,
-                "free_wal_bytes",
-                freeWalBytes,
-                "findings",
-                remarks.stream()
-                        .map(each ->
-                                Map.of(
-                                        "blocks",
-                                        each.blocks(),
-                                        "says",
-                                        each.says(),
-                                        "advice",
-                                        each.advice()))
-                        .toList());
+        Map<String, Object> out =
+                new LinkedHashMap<>(
+                        Map.of(
+                                "old_version",
+                                from.version(),
+                                "old_bin_dir",
+                                from.binDir(),
+                                "new_version",
+                                to.version(),
+                                "new_bin_dir",
+                                to.binDir(),
+                                "why_clone",
+                                whyClone,
+                                "delayed",
+                                delayed,
+                                "data_bytes",
+                                dataBytes,
+                                "free_bytes",
+                                freeBytes,
+                                "free_wal_bytes",
+                                freeWalBytes,
+                                "findings",
+                                remarks.stream()
+                                        .map(each ->
+                                                Map.of(
+                                                        "blocks",
+                                                        each.blocks(),
+                                                        "says",
+                                                        each.says(),
+                                                        "advice",
+                                                        each.advice()))
+                                        .toList()));
+        out.put("sync_count", sync.count());
+        out.put("sync_standbys", sync.standbys());
+        return out;
     }
 
     /// Reads the JSON form.
@@ -91,6 +106,11 @@ public record MemberCheck(
                 number(in, "data_bytes"),
                 number(in, "free_bytes"),
                 number(in, "free_wal_bytes"),
+                in.at("sync_standbys") instanceof List<?> names
+                        ? new SyncNeed(
+                                (int) number(in, "sync_count"),
+                                names.stream().map(String::valueOf).toList())
+                        : SyncNeed.NONE,
                 remarks);
     }
 

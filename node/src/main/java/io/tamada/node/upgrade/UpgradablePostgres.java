@@ -1,0 +1,177 @@
+package io.tamada.node.upgrade;
+
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.upgrade.DataOffer;
+import io.tamada.ha.upgrade.LocalState;
+import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.ha.upgrade.UpgradeCodec;
+import io.tamada.ha.upgrade.UpgradeControl;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import io.tamada.ha.upgrade.UpgradeStep;
+import io.tamada.ha.upgrade.UpgradeTask;
+import io.tamada.pg.upgrade.LocalUpgrade;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Adds the steps of a major upgrade to the engine's control.
+public final class UpgradablePostgres extends RelayedPostgres implements UpgradeControl {
+    private static final System.Logger LOG = System.getLogger(UpgradablePostgres.class.getName());
+    private final LocalServer server;
+    private final LocalUpgrade disk;
+
+    /// Held by a step that replaces the data.
+    private final ReentrantLock replacing = new ReentrantLock();
+
+    /// Wraps a control that leads to `server`.
+    public UpgradablePostgres(PostgresControl control, LocalServer server, LocalUpgrade disk) {
+        super(control);
+        this.server = server;
+        this.disk = disk;
+    }
+
+    /// Gives whole data a manager, also after an operator has completed an interrupted step.
+    @Override
+    public LocalPostgres look(Deadline by) throws InterruptedException {
+        if (server.manager() == null && replacing.tryLock()) {
+            try {
+                if (isWhole()) {
+                    var _ = server.attach();
+                }
+            } finally {
+                replacing.unlock();
+            }
+        }
+        return super.look(by);
+    }
+
+    /// Whether the data directory may be probed. If that is unknown, a server must still be fenced.
+    private boolean isWhole() {
+        try {
+            return disk.stage().isWhole();
+        } catch (IOException | IllegalArgumentException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public LocalState upgradeState(@Nullable UpgradeRecord record) throws InterruptedException {
+        try {
+            return disk.state(record != null);
+        } catch (IOException | IllegalArgumentException e) {
+            return LocalState.unreadable("could not read the state of the upgrade: " + e);
+        }
+    }
+
+    @Override
+    public TaskResult run(UpgradeStep step) {
+        try {
+            return step.task().replacesData() ? replace(step) : attempt(step);
+        } catch (InterruptedException e) {
+            return new TaskResult.Cancelled();
+        } catch (SQLException e) {
+            // Connection failures, a lack of resources and shutdowns pass.
+            return new TaskResult.Failed(
+                    Errors.text(e),
+                    String.valueOf(e.getSQLState()).matches("(08(?!004)|53|57).*")
+                            && step.task() != UpgradeTask.PREPARE);
+        } catch (IOException e) {
+            return new TaskResult.Failed(
+                    e.getClass() == IOException.class ? Errors.text(e) : e.toString(), false);
+        }
+    }
+
+    private TaskResult replace(UpgradeStep step)
+            throws IOException, SQLException, InterruptedException {
+        replacing.lockInterruptibly();
+        try {
+            server.detach();
+            disk.killWriters();
+            return attempt(step);
+        } finally {
+            replacing.unlock();
+        }
+    }
+
+    private TaskResult attempt(UpgradeStep step)
+            throws IOException, SQLException, InterruptedException {
+        String note = null;
+        switch (step.task()) {
+            case PREPARE -> disk.prepare(step.upgrade().plan());
+            case PARK -> disk.park(step.upgrade().plan());
+            case CONVERT -> disk.convert();
+            case LINK -> disk.link(Objects.toString(step.leaderUrl(), ""));
+            case SET_ASIDE -> disk.setAside(Objects.requireNonNull(step.upgrade().newId()));
+            case SWAP -> disk.swap();
+            case ANNOUNCE -> disk.announce(step.upgrade());
+            case JOIN -> disk.join();
+            case COMMIT -> note = disk.commit();
+            case FREE -> disk.free();
+            case ANALYZE -> note = disk.analyze(step.upgrade().plan());
+            case CLEAN_UP -> disk.cleanUp(step.upgrade().successor() != null);
+            case DISCARD -> disk.discard();
+            case RESTORE -> {
+                disk.killTools();
+                TaskResult stopped = server.stopLeftover();
+                if (!stopped.succeeded()) {
+                    return stopped;
+                }
+                disk.restore(step.upgrade());
+            }
+            case RECOVER -> disk.recover(step.upgrade().plan());
+            case FORGET -> disk.forget();
+        }
+        return new TaskResult.Succeeded(note);
+    }
+
+    /// Removes the temporary cluster of a check whose agent was killed.
+    public void tidy() {
+        try {
+            disk.tidy();
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not remove the files of an interrupted upgrade check: {0}",
+                    e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Finds the obstacles to an upgrade of this member.
+    public MemberCheck check(Path binDir, HaStatus status) throws InterruptedException {
+        ClusterView view = Objects.requireNonNullElse(status.view(), ClusterView.EMPTY);
+        MemberStatus leader = view.leaderMember();
+        return disk.check(
+                binDir,
+                view.members().keySet().stream().map(MemberName::value).collect(Collectors.toSet()),
+                leader == null || leader.name().equals(status.member().name())
+                        ? null
+                        : leader.connUrl());
+    }
+
+    /// Returns the data with which this member could take over.
+    public DataOffer offer(HaStatus status) throws InterruptedException {
+        UpgradeRecord record =
+                UpgradeCodec.decode(Objects.requireNonNullElse(status.view(), ClusterView.EMPTY));
+        try {
+            return record == null ? DataOffer.NONE : disk.offer(record);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(System.Logger.Level.WARNING, "Could not examine the data: {0}", e.toString());
+            return DataOffer.NONE;
+        }
+    }
+}
