@@ -179,7 +179,7 @@ require_servers() {
     export TAMADA_SERVERS=${TAMADA_SERVERS:-$HOME/.cache/tamada/servers}
     local servers=(etcd patroni)
     [ "${TAMADA_TIER:-}" = quick ] ||
-        servers+=(consul kubernetes postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
+        servers+=(etcd-3.5 strace consul kubernetes postgresql-{9.6,{10..14},16,17,18} barman pgbackrest pgbouncer{,-current} keepalived vip-manager prometheus)
     "$repository/dev/servers/install" "${servers[@]}" ||
         say "Tests that need the missing servers are skipped." >&2
 }

@@ -1,6 +1,8 @@
 package io.tamada.dcs.etcd;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
@@ -16,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.grpc.stub.MetadataUtils;
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.time.Deadline;
@@ -117,11 +120,20 @@ final class Channels implements AutoCloseable {
                         .eventLoopGroup(loop)
                         .channelType(NioSocketChannel.class)
                         .withOption(ChannelOption.ALLOCATOR, BUFFERS)
+                        .intercept(requiringLeader())
                         .disableRetry();
         return (tls == null || !encrypted
                         ? builder.usePlaintext()
                         : builder.sslContext(context(tls)))
                 .build();
+    }
+
+    /// Makes a server without an etcd leader reject requests and end watches. It would otherwise
+    /// hold a request until its deadline, and keep a watch open without reporting changes.
+    private static ClientInterceptor requiringLeader() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     /// The files are first read here, so that a member can start while they are being written.

@@ -55,6 +55,9 @@ final class Etcd3Store implements KeyValueStore {
     private static final String NOT_OWNED =
             "the key is owned by another session or no longer exists";
 
+    /// How often one call renews a lease while the Raft term keeps changing.
+    private static final int RENEWALS_MAX = 3;
+
     private final Etcd3Wire wire;
     private final Keys keys;
     private final KeyCache cache = new KeyCache();
@@ -295,54 +298,71 @@ final class Etcd3Store implements KeyValueStore {
         };
     }
 
+    /// A renewal does not go through Raft, so a stalled former etcd leader can acknowledge it while
+    /// its successor lets the lease expire. It therefore counts only if a linearizable read
+    /// afterwards finds the same Raft term. Any later leader starts the TTL anew.
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
+        RangeRequest request =
+                RangeRequest.newBuilder()
+                        .setKey(ownedKey == null ? keys.first() : keys.absolute(ownedKey))
+                        .build();
+        for (int attempt = 0; attempt < RENEWALS_MAX; attempt++) {
+            Renewal renewal = keepAlive(session, by);
+            if (!(renewal.result() instanceof SessionResult.Granted(Session renewed))) {
+                return renewal.result();
+            }
+            long askedAt = wire.time().nanos();
+            switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
+                case Reply.Answered<RangeResponse>(RangeResponse answer) -> {
+                    cache.answered(answer.getHeader().getRevision(), askedAt);
+                    if (answer.getHeader().getRaftTerm() == renewal.term()) {
+                        return ownedKey == null || isOwned(answer, renewed)
+                                ? renewal.result()
+                                : new SessionResult.NotOwner(renewed, NOT_OWNED);
+                    }
+                }
+                case Reply.Denied<RangeResponse>(_, String problem) -> {
+                    return new SessionResult.Unknown(problem);
+                }
+                case Reply.NoResponse<RangeResponse>(String problem) -> {
+                    return new SessionResult.Unknown(problem);
+                }
+            }
+        }
+        return new SessionResult.Unknown("the lease was renewed only by a former etcd leader");
+    }
+
+    /// No fencing depends on this renewal, so it is not confirmed, and does not confirm the cache.
+    @Override
+    public SessionResult keepSession(Session session, Deadline by) throws InterruptedException {
+        return keepAlive(session, by).result();
+    }
+
+    /// @param term the Raft term that the server knew before it renewed the lease
+    private record Renewal(SessionResult result, long term) {}
+
+    private Renewal keepAlive(Session session, Deadline by) throws InterruptedException {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(number(session.id())).build();
-        long askedAt = wire.time().nanos();
         return switch (wire.call(
                 LeaseGrpc.getLeaseKeepAliveMethod(), request, Repeat.HARMLESS, by)) {
-            case Reply.Answered<LeaseKeepAliveResponse>(LeaseKeepAliveResponse answer) -> {
-                // A server without an etcd leader could not have renewed the lease, so its view of
-                // the keys is at most one election old.
-                cache.answered(answer.getHeader().getRevision(), askedAt);
-                yield answer.getTTL() <= 0
-                        ? new SessionResult.Lost(SESSION_LOST)
-                        : owned(session(answer.getID(), answer.getTTL()), ownedKey, by);
-            }
+            case Reply.Answered<LeaseKeepAliveResponse>(LeaseKeepAliveResponse answer) ->
+                    new Renewal(
+                            answer.getTTL() <= 0
+                                    ? new SessionResult.Lost(SESSION_LOST)
+                                    : new SessionResult.Granted(
+                                            session(answer.getID(), answer.getTTL())),
+                            answer.getHeader().getRaftTerm());
             case Reply.Denied<LeaseKeepAliveResponse>(Status status, String problem) ->
-                    status.getCode() == Status.Code.NOT_FOUND
-                            ? new SessionResult.Lost(SESSION_LOST)
-                            : new SessionResult.Unknown(problem);
+                    new Renewal(
+                            status.getCode() == Status.Code.NOT_FOUND
+                                    ? new SessionResult.Lost(SESSION_LOST)
+                                    : new SessionResult.Unknown(problem),
+                            0);
             case Reply.NoResponse<LeaseKeepAliveResponse>(String problem) ->
-                    new SessionResult.Unknown(problem);
-        };
-    }
-
-    @Override
-    public boolean looksAfterKeysApart() {
-        return true;
-    }
-
-    /// Another client may have taken the key from a live lease, so ownership is checked last.
-    private SessionResult owned(Session session, @Nullable String ownedKey, Deadline by)
-            throws InterruptedException {
-        if (ownedKey == null) {
-            return new SessionResult.Granted(session);
-        }
-        RangeRequest request = RangeRequest.newBuilder().setKey(keys.absolute(ownedKey)).build();
-        return switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
-            case Reply.Answered<RangeResponse>(RangeResponse answer) ->
-                    answer.getKvsCount() == 1 && answer.getKvs(0).getLease() == number(session.id())
-                            ? new SessionResult.Granted(session)
-                            : new SessionResult.NotOwner(
-                                    session,
-                                    "the key is owned by another session or no longer exists");
-            case Reply.Denied<RangeResponse>(_, String problem) ->
-                    new SessionResult.Unknown(problem);
-            case Reply.NoResponse<RangeResponse>(String problem) ->
-                    new SessionResult.Unknown(problem);
+                    new Renewal(new SessionResult.Unknown(problem), 0);
         };
     }
 

@@ -6,8 +6,6 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.Subscribers;
@@ -35,14 +33,6 @@ final class Etcd3Watch implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration ENDS_WITHIN = Duration.ofSeconds(1);
-
-    /// Ends the stream when its server loses the etcd leader. Otherwise the server would keep
-    /// answering keepalives without reporting changes.
-    private static final Metadata NEEDS_LEADER = new Metadata();
-
-    static {
-        NEEDS_LEADER.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    }
 
     private static final Pattern POSITIONS =
             Pattern.compile("\"(?:xlog_location|receive_lsn|replay_lsn)\": ?\\d+");
@@ -105,10 +95,8 @@ final class Etcd3Watch implements AutoCloseable {
         following = ended;
         long known = cache.known();
         Events events = new Events(ended, known);
-        StreamObserver<WatchRequest> requests =
-                WatchGrpc.newStub(signed.channel())
-                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(NEEDS_LEADER))
-                        .watch(events);
+        StreamObserver<WatchRequest> requests = WatchGrpc.newStub(signed.channel()).watch(events);
+
         try {
             requests.onNext(
                     WatchRequest.newBuilder()

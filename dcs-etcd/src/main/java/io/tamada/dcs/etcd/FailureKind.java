@@ -21,6 +21,7 @@ enum FailureKind {
             Set.of(
                     "etcdserver: rpc not supported for learner",
                     "etcdserver: not capable",
+                    "etcdserver: no leader",
                     "etcdserver: not leader",
                     "etcdserver: too many requests");
 

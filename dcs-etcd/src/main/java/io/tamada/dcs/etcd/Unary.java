@@ -1,13 +1,16 @@
 package io.tamada.dcs.etcd;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.tamada.ha.time.Deadline;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -22,16 +25,19 @@ final class Unary {
         record Failure<A>(Status status) implements Result<A> {}
     }
 
+    /// A stream stays open until the response arrives, because etcd's gRPC proxy cancels a
+    /// half-closed one. It must not stay open longer: the proxy would go on renewing a lease by
+    /// itself.
     static <Q, A> Result<A> call(
             Channel channel, MethodDescriptor<Q, A> method, Q request, Deadline by)
             throws InterruptedException {
         long nanos = by.remaining().toNanos();
-        ListenableFuture<A> answer =
-                ClientCalls.futureUnaryCall(
-                        channel.newCall(
-                                method,
-                                CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)),
-                        request);
+        ClientCall<Q, A> call =
+                channel.newCall(
+                        method, CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));
+        boolean streams = !method.getType().clientSendsOneMessage();
+        Future<A> answer =
+                streams ? firstResponse(call, request) : ClientCalls.futureUnaryCall(call, request);
         try {
             return new Result.Answer<>(answer.get(nanos, TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {
@@ -39,8 +45,34 @@ final class Unary {
         } catch (TimeoutException e) {
             return new Result.Failure<>(Status.DEADLINE_EXCEEDED);
         } finally {
-            answer.cancel(true);
+            if (answer.state() != Future.State.SUCCESS) {
+                call.cancel("the caller has stopped waiting", null);
+            } else if (streams) {
+                // etcd counts a cancelled stream as a failed request.
+                call.halfClose();
+            }
         }
+    }
+
+    private static <Q, A> Future<A> firstResponse(ClientCall<Q, A> call, Q request) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A message) {
+                        answer.complete(message);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        answer.completeExceptionally(
+                                (status.isOk() ? Status.UNAVAILABLE : status).asException());
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.sendMessage(request);
+        return answer;
     }
 
     /// Describes a status for the user.

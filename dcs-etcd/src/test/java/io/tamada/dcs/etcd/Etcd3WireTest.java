@@ -76,7 +76,7 @@ class Etcd3WireTest {
         "FAILED_PRECONDITION, etcdserver: not capable, true",
         "UNIMPLEMENTED, HTTP status code 404, true",
         "FAILED_PRECONDITION, etcdserver: something new, false",
-        "UNAVAILABLE, etcdserver: no leader, false",
+        "UNAVAILABLE, etcdserver: no leader, true",
         "UNAVAILABLE, etcdserver: request timed out, false",
         "DATA_LOSS, etcdserver: corrupt cluster, false"
     })

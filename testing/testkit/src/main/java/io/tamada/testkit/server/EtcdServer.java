@@ -1,5 +1,6 @@
 package io.tamada.testkit.server;
 
+import io.tamada.testkit.Eventually;
 import io.tamada.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// A real etcd server process with the v2 and v3 APIs.
+/// A real etcd server process with the v3 API and, before etcd 3.6, the v2 API.
 public final class EtcdServer extends ServerProcess {
 
     private final String name;
@@ -17,6 +19,7 @@ public final class EtcdServer extends ServerProcess {
     private final int peerPort = FreePorts.next();
     private final List<String> more;
     private String cluster;
+    private @Nullable Path executable;
 
     private EtcdServer(Path folder, String name, List<String> more) throws IOException {
         super(folder.resolve(name));
@@ -50,6 +53,7 @@ public final class EtcdServer extends ServerProcess {
         EtcdServer learner =
                 new EtcdServer(folder, "learner", List.of("--initial-cluster-state=existing"));
         control("member", "add", learner.name, "--learner", "--peer-urls=" + learner.peerUrl());
+        learner.executable = executable;
         learner.cluster = cluster + "," + learner.cluster;
         return learner;
     }
@@ -69,12 +73,31 @@ public final class EtcdServer extends ServerProcess {
                 + clientPort;
     }
 
+    /// Runs this `etcd` executable instead of the default one.
+    public EtcdServer using(Path etcd) {
+        executable = etcd;
+        return this;
+    }
+
+    /// etcd 3.6 does not start with `--enable-v2`.
+    private static boolean hasVersion2(String etcd) throws IOException {
+        Process process = new ProcessBuilder(etcd, "--version").redirectErrorStream(true).start();
+        try {
+            Eventually.await("etcd prints its version", () -> !process.isAlive());
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .matches("(?s).*etcd Version: 3\\.[0-5]\\..*");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
     @Override
-    List<String> command() {
+    List<String> command() throws IOException {
+        String etcd = (executable == null ? program("etcd", "etcd") : executable).toString();
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                program("etcd", "etcd").toString(),
+                                etcd,
                                 "--name=" + name,
                                 "--data-dir=" + folder().resolve("data"),
                                 "--listen-client-urls=" + clientUrl(),
@@ -82,8 +105,10 @@ public final class EtcdServer extends ServerProcess {
                                 "--listen-peer-urls=" + peerUrl(),
                                 "--initial-advertise-peer-urls=" + peerUrl(),
                                 "--initial-cluster=" + cluster,
-                                "--unsafe-no-fsync",
-                                "--enable-v2=true"));
+                                "--unsafe-no-fsync"));
+        if (hasVersion2(etcd)) {
+            command.add("--enable-v2=true");
+        }
         command.addAll(more);
         return command;
     }
