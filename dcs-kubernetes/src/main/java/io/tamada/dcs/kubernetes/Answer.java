@@ -2,6 +2,7 @@ package io.tamada.dcs.kubernetes;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a Kubernetes API request.
@@ -11,8 +12,27 @@ sealed interface Answer {
     ///
     /// @param body an object, a list, or a Status that describes the error
     /// @param pause the `Retry-After` delay; null if there is none
-    record Answered(int status, Map<String, @Nullable Object> body, @Nullable Duration pause)
+    /// @param lacksPermission whether the request failed because no RBAC rule allows it
+    record Answered(
+            int status,
+            Map<String, @Nullable Object> body,
+            @Nullable Duration pause,
+            boolean lacksPermission)
             implements Answer {
+
+        /// A quota, an admission policy and a terminating namespace give the same status and reason
+        /// as a missing rule, so only the wording tells them apart.
+        private static final Pattern UNAUTHORIZED =
+                Pattern.compile("forbidden: User \".*\" cannot \\w+ resource ");
+
+        Answered(int status, Map<String, @Nullable Object> body, @Nullable Duration pause) {
+            this(
+                    status,
+                    body,
+                    pause,
+                    status == 403
+                            && UNAUTHORIZED.matcher(String.valueOf(body.get("message"))).find());
+        }
 
         boolean isOk() {
             return status >= 200 && status < 300;

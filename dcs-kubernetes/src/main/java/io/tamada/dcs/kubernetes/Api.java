@@ -199,13 +199,17 @@ final class Api implements AutoCloseable {
         }
     }
 
-    /// Adds advice to authentication and permission errors. A 403 is logged once.
+    /// Adds advice to authentication and permission errors. A missing rule is logged once.
     private Answer judged(ApiRequest request, Answer answer) {
         if (!(answer instanceof Answer.Answered answered)) {
             return answer;
         }
-        if (answered.status() == 403) {
+        if (answered.lacksPermission()) {
             return told(answered, errorLog.denied(request));
+        }
+        if (answered.status() == 403) {
+            denial.set(answered.problem());
+            return answered;
         }
         if (answered.status() == 401) {
             return told(
@@ -225,7 +229,11 @@ final class Api implements AutoCloseable {
 
     private Answer told(Answer.Answered answered, String message) {
         denial.set(message);
-        return new Answer.Answered(answered.status(), Map.of("message", message), answered.pause());
+        return new Answer.Answered(
+                answered.status(),
+                Map.of("message", message),
+                answered.pause(),
+                answered.lacksPermission());
     }
 
     /// Opens a watch. Its events are read from the response until the call is cancelled.
@@ -242,7 +250,15 @@ final class Api implements AutoCloseable {
                     call.cancel();
                     renewCredentials();
                 }
-                case 403 -> errorLog.denied(request);
+                case 403 -> {
+                    try (response) {
+                        Answer.Answered refusal = answered(403, response.body().string(), response);
+                        var _ =
+                                refusal.lacksPermission()
+                                        ? errorLog.denied(request)
+                                        : errorLog.about(refusal.problem());
+                    }
+                }
                 default -> {
                     // The caller handles the status.
                 }
@@ -328,7 +344,7 @@ final class Api implements AutoCloseable {
         }
     }
 
-    private static Answer answered(int status, String text, Response response) {
+    private static Answer.Answered answered(int status, String text, Response response) {
         Map<String, @Nullable Object> body;
         try {
             body = Json.parseObject(text);

@@ -48,7 +48,7 @@ final class Routing {
                 time,
                 CODE,
                 GRACE,
-                "clients may not reach this member; check the Role of the service account and the admission policies");
+                "clients may not reach this member; check the Role of the service account, the quotas and the admission policies");
     }
 
     void published(@Nullable MemberStatus status) {
@@ -115,13 +115,23 @@ final class Routing {
         return switch (api.ask(ApiRequest.create(settings.namespace(), "services", service), by)) {
             // Without the permission, which has been logged, the manifests must supply the Service.
             case Answer.Answered answered
-                    when answered.isOk() || answered.isConflict() || answered.status() == 403 -> {
+                    when answered.isOk()
+                            || answered.isConflict()
+                            || answered.lacksPermission()
+                            || (answered.status() == 403 && exists(name, by)) -> {
                 missingServices.remove(name);
                 yield null;
             }
             case Answer.Answered answered -> answered.problem();
             case Answer.NoResponse(String problem, _) -> problem;
         };
+    }
+
+    /// A quota or a policy also rejects the creation of a Service that exists.
+    private boolean exists(String service, Deadline by) throws InterruptedException {
+        return api.ask(ApiRequest.get(settings.namespace(), "services", service), by)
+                        instanceof Answer.Answered answered
+                && answered.isOk();
     }
 
     List<Problem> problems() {

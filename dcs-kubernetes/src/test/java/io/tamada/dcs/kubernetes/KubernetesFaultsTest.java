@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -103,6 +104,36 @@ class KubernetesFaultsTest extends OnApiServer {
         time.advance(Duration.ofSeconds(10));
         store.readRecent(soon());
         assertThat(store.problems()).isEmpty();
+        assertThat(namespace.object("services", "demo-config")).contains("\"clusterIP\":\"None\"");
+    }
+
+    @Test
+    void anExceededQuotaIsNotAMissingPermission() throws Exception {
+        TestNamespace namespace = namespace("a");
+        String quotas = KubernetesServer.in(namespace.name(), "resourcequotas");
+        server().ask("POST", quotas, "{metadata: {name: none}, spec: {hard: {services: '0'}}}");
+        // No controller runs that would fill in the status.
+        server().ask(
+                        "PATCH",
+                        quotas + "/none/status",
+                        "{\"status\": {\"hard\": {\"services\": \"0\"}, \"used\": {\"services\": \"0\"}}}");
+        ManualTime time = new ManualTime();
+        DistributedConfigStore store = closing(namespace.open("a", TTL, time));
+        assertThat(configure(store, 1, Precondition.absent()).isApplied()).isTrue();
+        Callable<String> alarms =
+                () -> {
+                    time.advance(Duration.ofSeconds(15));
+                    store.readRecent(soon());
+                    return store.problems().toString();
+                };
+        Eventually.await(
+                "the alarm names the quota", () -> alarms.call().contains("exceeded quota"));
+        assertThat(alarms.call())
+                .contains("kubernetes_routing_differs")
+                .doesNotContain("add this rule");
+
+        server().ask("DELETE", quotas + "/none", "");
+        Eventually.await("the alarm ends", () -> alarms.call().equals("[]"));
         assertThat(namespace.object("services", "demo-config")).contains("\"clusterIP\":\"None\"");
     }
 
