@@ -59,6 +59,7 @@
     <module>dev</module>
     <module>examples/backends</module>
     <module>examples/jdbc-pool</module>
+    <module>examples/jdbc-spring-boot</module>
     <module>dist</module>
     <module>examples/embed-minimal</module>
     <module>examples/cluster-observer</module>
@@ -92,6 +93,7 @@
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.52.0</errorprone.version>
     <extra-enforcer-rules.version>1.12.1</extra-enforcer-rules.version>
+    <flyway.version>11.7.2</flyway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <gson.version>2.15.0</gson.version>
     <hikari.version>7.1.0</hikari.version>
@@ -178,6 +180,17 @@
       </dependency>
 
       <!-- Only for compiling and testing the JDBC driver. -->
+      <dependency>
+        <groupId>org.flywaydb</groupId>
+        <artifactId>flyway-core</artifactId>
+        <version>${flyway.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>org.springframework</groupId>
         <artifactId>spring-context</artifactId>

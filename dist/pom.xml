@@ -208,10 +208,23 @@
     <profile>
       <id>it</id>
       <dependencies>
-        <!-- Only for the build order: JdbcPoolTest and EmbeddedTest run their jars. -->
+        <!-- Only for the build order: JdbcPoolTest, JdbcSpringBootTest and EmbeddedTest run their jars. -->
         <dependency>
           <groupId>example</groupId>
           <artifactId>jdbc-pool</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>example</groupId>
+          <artifactId>jdbc-spring-boot</artifactId>
           <version>1</version>
           <type>pom</type>
           <scope>test</scope>

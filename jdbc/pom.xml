@@ -31,7 +31,12 @@
       <artifactId>checker-qual</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Only to compile the class that Spring Boot loads. Applications do not inherit them. -->
+    <!-- Only to compile the classes that Flyway and Spring Boot load. Applications do not inherit them. -->
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
@@ -50,11 +55,6 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jcl</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.tamada</groupId>
-      <artifactId>tamada-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -3,7 +3,7 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A standalone project: no parent, and versions come from the BOM. -->
+  <!-- A standalone project. The driver does not need Tamada's BOM. -->
   <groupId>example</groupId>
   <artifactId>jdbc-pool</artifactId>
   <version>1</version>
@@ -15,22 +15,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.tamada</groupId>
-        <artifactId>tamada-bom</artifactId>
-        <version>0.2.0</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-jdbc</artifactId>
+      <version>0.2.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -6,6 +6,7 @@ module io.tamada.jdbc {
     requires org.postgresql.jdbc;
     requires static org.jspecify;
     requires static org.checkerframework.checker.qual;
+    requires static flyway.core;
     requires static spring.beans;
     requires static spring.context;
     requires static spring.core;

@@ -57,7 +57,7 @@ public final class ClusterClient implements AutoCloseable {
         this.access = access;
         this.api = api;
         this.primary = primary;
-        primary.register(this);
+        primary.register(this, listener -> new ClusterWatch(access.dcs(), listener));
     }
 
     /// Returns a builder for a YAML file: a member's configuration, or a file with only `scope`,
@@ -98,7 +98,7 @@ public final class ClusterClient implements AutoCloseable {
     /// positions. The listener runs on a dedicated thread until the subscription or this client is
     /// closed.
     public Subscription watch(Consumer<ClusterState> listener) {
-        Subscription watch = new ClusterWatch(access.dcs(), listener);
+        Subscription watch = new ClusterWatch(access.dcs(), (state, _) -> listener.accept(state));
         watches.add(watch);
         return () -> {
             watches.remove(watch);

@@ -1,14 +1,16 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.ClusterDcs;
+import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.Pauses;
+import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.SystemId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
 /// Reads the DCS on each change notification, and periodically in case a notification is lost.
 final class ClusterWatch implements Subscription {
@@ -17,13 +19,13 @@ final class ClusterWatch implements Subscription {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final ClusterDcs dcs;
-    private final Consumer<ClusterState> listener;
+    private final PrimaryTracker.Listener listener;
     private final Semaphore changed = new Semaphore(1);
     private final Subscription hints;
     private final Thread thread;
     private volatile boolean closed;
 
-    ClusterWatch(ClusterDcs dcs, Consumer<ClusterState> listener) {
+    ClusterWatch(ClusterDcs dcs, PrimaryTracker.Listener listener) {
         this.dcs = dcs;
         this.listener = listener;
         hints = dcs.watch(_ -> changed.release());
@@ -36,12 +38,14 @@ final class ClusterWatch implements Subscription {
         while (!closed && Pauses.inRealTime(POLL_INTERVAL, changed)) {
             changed.drainPermits();
             try {
-                ClusterState state = ClusterState.of(dcs.read());
+                GroupView group = dcs.read();
+                ClusterState state = ClusterState.of(group);
+                SystemId systemId = group.view().systemId();
                 failing = false;
-                List<Object> now = withoutPositions(state);
+                List<Object> now = List.of(withoutPositions(state), String.valueOf(systemId));
                 if (!now.equals(reported)) {
                     reported = now;
-                    listener.accept(state);
+                    listener.accept(state, systemId);
                 }
             } catch (ClientException e) {
                 LOG.log(

@@ -70,6 +70,10 @@ class ServicesTest {
         if (Files.isDirectory(directory)) {
             try (var files = Files.newDirectoryStream(directory)) {
                 for (Path file : files) {
+                    // A module that provides the service of an absent module cannot be resolved.
+                    if (file.endsWith("org.flywaydb.core.extensibility.Plugin")) {
+                        continue;
+                    }
                     Set<String> providers = new TreeSet<>();
                     SourceTree.text(file)
                             .lines()

@@ -5,21 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,7 +66,10 @@ class TamadaDriverTest {
                     """
                     ?sslmode=nonsense            | Invalid sslmode value: nonsense
                     ?gssEncMode=nonsense         | Invalid gssEncMode value: nonsense
-                    ?targetServerType=any        | expected primary, secondary or preferSecondary
+                    ?targetServerType=all        | Invalid targetServerType value: all
+                    ?systemIdentifier=shop       | expected a number or any
+                    ?service=undefined           | definition of the service undefined
+                    ?port=6432                   | The parameter port is not supported
                     ?maxLag=soon                 | Invalid maxLag value: soon
                     ?maxLag=999999999999999GB    | Invalid maxLag value
                     ?loginTimeout=-1             | Invalid loginTimeout value: -1
@@ -118,7 +124,7 @@ class TamadaDriverTest {
         try (Socket login = server.accept()) {
             assertThat(login.getInputStream().read()).isNotNegative();
             caller.interrupt();
-            assertThat(interrupted).succeedsWithin(Eventually.LIMIT).isEqualTo(true);
+            assertThat(interrupted).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
             assertThatThrownBy(login.getInputStream()::readAllBytes)
                     .isInstanceOf(SocketException.class);
         }
@@ -138,5 +144,31 @@ class TamadaDriverTest {
                 .filteredOn(thread -> thread.getName().endsWith("http://" + address))
                 .singleElement()
                 .matches(Thread::isDaemon);
+    }
+
+    @Test
+    void aConnectionServiceSuppliesDefaults(@TempDir Path folder) throws Exception {
+        Path file =
+                Files.writeString(
+                        folder.resolve("services"),
+                        "[shop]\nuser=clerk\ndbname=orders\nsslmode=verify-full\ntargetServerType=secondary\n");
+        System.setProperty("org.postgresql.pgservicefile", file.toString());
+        try {
+            assertThat(
+                            new TamadaDriver()
+                                    .getPropertyInfo(
+                                            "jdbc:tamada:postgresql://"
+                                                    + address
+                                                    + "/?service=shop&user=own",
+                                            null))
+                    .extracting(property -> property.name + "=" + property.value)
+                    .contains(
+                            "user=own",
+                            "PGDBNAME=orders",
+                            "sslmode=verify-full",
+                            "targetServerType=secondary");
+        } finally {
+            System.clearProperty("org.postgresql.pgservicefile");
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.jdbc.internal.Address;
 import io.tamada.jdbc.internal.ApiTls;
@@ -35,6 +36,7 @@ public final class PrimaryTracker implements AutoCloseable {
     private final String scope;
     private final ClusterWatcher watcher;
     private @Nullable Subscription watch;
+    private @Nullable Source source;
     private int users;
 
     private record RestTls(RestAccess access) implements ApiTls {
@@ -73,7 +75,19 @@ public final class PrimaryTracker implements AutoCloseable {
         return Objects.requireNonNull(OF_CLIENT.get(client));
     }
 
-    public void register(ClusterClient client) {
+    /// Is told what a DCS watch has seen.
+    public interface Listener {
+        void accept(ClusterState state, @Nullable SystemId systemId);
+    }
+
+    /// Starts a DCS watch.
+    public interface Source {
+        Subscription watch(Listener listener);
+    }
+
+    /// @param dcs must not refer to the client, which could then never be collected
+    public synchronized void register(ClusterClient client, Source dcs) {
+        source = dcs;
         OF_CLIENT.put(client, this);
     }
 
@@ -82,10 +96,10 @@ public final class PrimaryTracker implements AutoCloseable {
     }
 
     /// Watches the DCS until every call has been matched by [#release()].
-    public synchronized void acquire(ClusterClient client) {
+    public synchronized void acquire() {
         if (watch == null) {
-            watcher.watched(scope, List.of(), null, 0);
-            watch = client.watch(this::report);
+            watcher.watched(scope, null, List.of(), null, 0);
+            watch = Objects.requireNonNull(source).watch(this::report);
         }
         users++;
     }
@@ -94,11 +108,11 @@ public final class PrimaryTracker implements AutoCloseable {
         if (--users == 0 && watch != null) {
             watch.close();
             watch = null;
-            watcher.watched(scope, List.of(), null, 0);
+            watcher.watched(scope, null, List.of(), null, 0);
         }
     }
 
-    private void report(ClusterState state) {
+    private void report(ClusterState state, @Nullable SystemId systemId) {
         MemberStatus leader =
                 state.leader()
                         .map(ClusterMember::details)
@@ -108,6 +122,7 @@ public final class PrimaryTracker implements AutoCloseable {
         Timeline timeline = leader == null ? null : leader.timeline();
         watcher.watched(
                 scope,
+                systemId == null ? null : systemId.value(),
                 state.members().stream().map(PrimaryTracker::listed).toList(),
                 leader == null ? null : leader.name().value(),
                 timeline == null ? 0 : timeline.value());
@@ -126,7 +141,11 @@ public final class PrimaryTracker implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
         watcher.close();
     }
 }

@@ -32,12 +32,12 @@ public final class PrimaryDataSource implements DataSource, AutoCloseable {
 
     /// @param cluster the client; closing this data source does not close it
     /// @param driverProperties properties of the PostgreSQL JDBC driver, such as `user`, `password`
-    ///   and `sslmode`; `targetServerType` and `loginTimeout` are ignored
+    ///   and `sslmode`; `targetServerType` and `loginTimeout` are ignored with a warning
     public PrimaryDataSource(
             ClusterClient cluster, String database, Map<String, String> driverProperties) {
         settings = ConnectionSettings.ofPrimary(database, driverProperties);
         tracker = PrimaryTracker.of(cluster);
-        tracker.acquire(cluster);
+        tracker.acquire();
     }
 
     /// @throws SQLTransientConnectionException if there is no primary within the login timeout

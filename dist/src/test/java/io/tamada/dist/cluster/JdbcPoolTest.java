@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `examples/jdbc-pool` on Java 17, with exactly the jars that Maven resolves for it, through
-/// three changes of the primary. It prints the figures for the table in `docs/embedding.md`.
+/// three changes of the primary. It prints the figures for the table in `docs/jdbc.md`.
 @Tag("integration")
 @Tag("full")
 @Timeout(900)
@@ -119,7 +119,7 @@ class JdbcPoolTest {
                 .isEmpty();
     }
 
-    private static Path java17() throws IOException {
+    static Path java17() throws IOException {
         Path jvms = Path.of("/usr/lib/jvm");
         assumeTrue(Files.isDirectory(jvms), "Java 17 is not installed in " + jvms);
         try (Stream<Path> homes = Files.list(jvms)) {

@@ -1,6 +1,7 @@
 package io.tamada.jdbc.internal;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +15,26 @@ sealed interface Answer {
     ///
     /// @param name null from Patroni versions that do not report it
     /// @param timeline 0 if unknown
+    /// @param started the start time of its server, which is only compared; null if unknown
     /// @param servesReads for each lag limit that was checked, whether `/replica` passed
     /// @param askedAt the monotonic time before the request was sent
     record Report(
-            @Nullable String scope,
+            String scope,
             @Nullable String name,
             Role role,
             long timeline,
+            Data data,
+            @Nullable String started,
             Map<Long, Boolean> servesReads,
             long askedAt)
             implements Answer {}
+
+    /// Which cluster a member's data is from.
+    ///
+    /// @param systemId null if it has no data
+    /// @param upgrade the system identifiers of the last major upgrade, if the cluster goes on with
+    ///   this data
+    record Data(@Nullable String systemId, List<String> upgrade) {}
 
     enum Role {
         /// A primary that holds the leader key.
@@ -31,9 +42,15 @@ sealed interface Answer {
         /// A primary that passes `/primary` without a view of the leader key: the DCS is
         /// unreachable, and the cluster is paused or in failsafe mode.
         UNVERIFIED_LEADER,
+        /// The leader of a standby cluster.
+        STANDBY_LEADER,
         STANDBY,
         /// Not running, or a primary that does not lead.
         OTHER;
+
+        boolean isStandby() {
+            return this == STANDBY || this == STANDBY_LEADER;
+        }
 
         boolean leads() {
             return this == LEADER || this == UNVERIFIED_LEADER;

@@ -1,9 +1,8 @@
 package io.tamada.jdbc.internal;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -19,13 +18,17 @@ final class Attempt {
         this.candidate = candidate;
     }
 
-    static Attempt start(Candidate candidate, ConnectionSettings settings, Runnable onFinish) {
+    static Attempt start(
+            Candidate candidate,
+            ConnectionSettings settings,
+            ClusterWatcher watcher,
+            Runnable onFinish) {
         Attempt attempt = new Attempt(candidate);
         Daemons.start(
                 "tamada-jdbc connect " + candidate.address(),
                 () -> {
                     try {
-                        attempt.result.complete(attempt.logIn(settings));
+                        attempt.result.complete(attempt.logIn(settings, watcher));
                     } catch (SQLException | RuntimeException | LinkageError e) {
                         attempt.result.completeExceptionally(e);
                     }
@@ -66,55 +69,24 @@ final class Attempt {
 
     /// The role is checked here, because pgjdbc's `targetServerType` fails in a way that cannot be
     /// told from an invalid setting.
-    private Session logIn(ConnectionSettings settings) throws SQLException {
+    private Session logIn(ConnectionSettings settings, ClusterWatcher watcher) throws SQLException {
+        Properties properties = settings.forDriver();
+        TrustedHostVerifier.install(
+                properties, candidate.address(), watcher.trustedHosts(candidate));
         Connection connection =
                 TrackingSocketFactory.connect(
-                        settings.serverUrl(candidate.address()), settings.forDriver(), sockets);
+                        settings.serverUrl(candidate.address()), properties, sockets);
         try {
-            boolean standby =
-                    query(connection, "SELECT pg_catalog.pg_is_in_recovery()::int").equals("1");
-            if (standby != candidate.standby()) {
+            ServerFacts facts = ServerFacts.read(connection);
+            if (facts.standby() != candidate.standby()) {
                 throw new SQLException(
-                        standby ? "The server is a standby" : "The server is a primary",
+                        facts.standby() ? "The server is a standby" : "The server is a primary",
                         Failures.NOT_NOW);
             }
-            boolean confirmed = candidate.published() && candidate.minTimeline() == 0;
-            long timeline = standby || confirmed ? 0 : timeline(connection);
-            if (timeline != 0 && timeline < candidate.minTimeline()) {
-                throw new SQLException(
-                        "The server is a former primary on timeline %d; the cluster has reached timeline %d"
-                                .formatted(timeline, candidate.minTimeline()),
-                        Failures.NOT_NOW);
-            }
-            return new Session(connection, sockets, candidate, timeline);
+            return new Session(connection, sockets, watcher.identify(candidate, facts));
         } catch (SQLException | RuntimeException e) {
             connection.close();
             throw e;
-        }
-    }
-
-    /// Returns 0 if the user may not call these functions.
-    private static long timeline(Connection primary) throws SQLException {
-        try {
-            String file =
-                    query(
-                            primary,
-                            primary.getMetaData().getDatabaseMajorVersion() < 10
-                                    ? "SELECT pg_catalog.pg_xlogfile_name(pg_catalog.pg_current_xlog_location())"
-                                    : "SELECT pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn())");
-            return Long.parseLong(file.substring(0, 8), 16);
-        } catch (SQLException e) {
-            if ("42501".equals(e.getSQLState())) {
-                return 0;
-            }
-            throw e;
-        }
-    }
-
-    private static String query(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            return rows.next() ? rows.getString(1) : "";
         }
     }
 }

@@ -26,7 +26,11 @@ public final class ClusterWatcher {
     private static final long LINGER = Duration.ofSeconds(30).toNanos();
     private static final Map<Key, ClusterWatcher> SHARED = new HashMap<>();
 
-    private record Key(Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls) {}
+    private record Key(
+            Set<Endpoint> seeds,
+            List<Address> fallbackHosts,
+            ApiTls tls,
+            @Nullable String systemId) {}
 
     private final Topology topology;
     private final ApiTls tls;
@@ -44,20 +48,25 @@ public final class ClusterWatcher {
     /// @param seeds the REST APIs to ask first
     /// @param fallbackHosts servers to try, besides the listed ones, while no primary is confirmed
     public ClusterWatcher(Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls) {
-        topology = new Topology(seeds, fallbackHosts);
-        this.tls = tls;
+        this(new Key(seeds, fallbackHosts, tls, null));
+    }
+
+    private ClusterWatcher(Key key) {
+        topology = new Topology(key.seeds(), key.fallbackHosts(), key.systemId());
+        tls = key.tls();
     }
 
     /// @throws IOException if the TLS files are unusable
     static synchronized ClusterWatcher shared(
-            Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls) throws IOException {
-        Key key = new Key(seeds, fallbackHosts, tls);
+            Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls, @Nullable String systemId)
+            throws IOException {
+        Key key = new Key(seeds, fallbackHosts, tls, systemId);
         ClusterWatcher watcher = SHARED.get(key);
         if (watcher == null) {
             if (seeds.stream().anyMatch(Endpoint::https)) {
                 tls.load();
             }
-            watcher = new ClusterWatcher(seeds, fallbackHosts, tls);
+            watcher = new ClusterWatcher(key);
             SHARED.put(key, watcher);
         }
         return watcher;
@@ -68,8 +77,12 @@ public final class ClusterWatcher {
     /// @param leader the member that holds the leader key, if it runs as a primary
     /// @param timeline the leader's timeline; 0 if unknown
     public synchronized void watched(
-            String scope, List<Member> members, @Nullable String leader, long timeline) {
-        topology.watched(scope, members, leader, timeline, System.nanoTime());
+            String scope,
+            @Nullable String systemId,
+            List<Member> members,
+            @Nullable String leader,
+            long timeline) {
+        topology.watched(scope, systemId, members, leader, timeline, System.nanoTime());
         update();
     }
 
@@ -93,6 +106,7 @@ public final class ClusterWatcher {
             }
             subscribe();
         }
+        topology.settle(caller.isPatient(), System.nanoTime());
         List<Candidate> found =
                 topology.candidates(
                         caller.target(), caller.turn(), caller.isPatient(), System.nanoTime());
@@ -115,6 +129,19 @@ public final class ClusterWatcher {
         neededUntil = System.nanoTime() + LINGER;
     }
 
+    synchronized boolean mayBeForeign(Candidate server) {
+        return topology.mayBeForeign(server, System.nanoTime());
+    }
+
+    synchronized List<String> trustedHosts(Candidate server) {
+        return topology.trustedHosts(server);
+    }
+
+    /// @throws SQLException if the server belongs to another cluster, or is a former primary
+    synchronized Login identify(Candidate server, ServerFacts facts) throws SQLException {
+        return topology.identify(server, facts, System.nanoTime());
+    }
+
     /// Starts to watch over a session.
     ///
     /// @return false if its server was deposed during the login
@@ -122,15 +149,18 @@ public final class ClusterWatcher {
         return !isDeposed(session, System.nanoTime()) && sessions.add(session);
     }
 
-    synchronized boolean refusesReads(Address address, long maxLag) {
-        return topology.refusesReads(address, maxLag, System.nanoTime());
+    synchronized boolean refusesReads(Login login, long maxLag) {
+        return topology.refusesReads(login, maxLag, System.nanoTime());
     }
 
     /// What is wrong with the REST APIs, for an error message.
     synchronized List<String> problems() {
         List<String> problems = new ArrayList<>();
         topology.failures().forEach((endpoint, cause) -> problems.add(endpoint + ": " + cause));
-        if (!topology.hasMembers()) {
+        String dispute = topology.dispute(System.nanoTime());
+        if (dispute != null) {
+            problems.add(dispute);
+        } else if (!topology.hasMembers()) {
             problems.add("the members of the cluster are not known");
         } else if (topology.confirmed(System.nanoTime()) == null) {
             problems.add("no member reports that it is the primary");
@@ -152,26 +182,25 @@ public final class ClusterWatcher {
     }
 
     private void abortDeposed(Topology.Primary primary, long now) {
-        Address address = topology.addressOf(primary);
+
         int aborted = 0;
         for (Session session : sessions) {
-            if (session.server().address().equals(address)) {
+            if (topology.isOn(primary, session.login())) {
                 session.promoted();
             } else if (isDeposed(session, now)) {
-                session.abort(primary.name());
+                session.abort(primary.member().name());
                 aborted++;
             }
         }
         if (aborted > 0) {
             LOG.warning(
                     "Aborted %d connections to the former primary; the primary is now %s"
-                            .formatted(aborted, primary.name()));
+                            .formatted(aborted, primary.member().name()));
         }
     }
 
     private boolean isDeposed(Session session, long now) {
-        return session.isOnPrimary()
-                && topology.isDeposed(session.server(), session.timeline(), now);
+        return session.isOnPrimary() && topology.isDeposed(session.login(), now);
     }
 
     private void subscribe() {

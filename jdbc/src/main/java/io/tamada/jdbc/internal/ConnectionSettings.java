@@ -18,8 +18,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGProperty;
 import org.postgresql.jdbc.SslMode;
@@ -30,8 +33,14 @@ public final class ConnectionSettings {
 
     public static final String PREFIX = "jdbc:tamada:";
 
+    private static final Logger LOG = Logger.getLogger(ConnectionSettings.class.getName());
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+    private static final String DATABASE = "PGDBNAME";
+
+    /// Tools such as jOOQ recognize the optional part.
     private static final Pattern URL =
-            Pattern.compile(PREFIX + "//([^/?]+)(?:/([^/?]*))?(?:\\?(.*))?");
+            Pattern.compile(PREFIX + "(?:postgresql:)?//([^/?]+)(?:/([^/?]*))?(?:\\?(.*))?");
+
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15}) ?(B|kB|MB|GB)?");
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB");
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
@@ -40,13 +49,24 @@ public final class ConnectionSettings {
 
     private static final Map<String, String> OWN =
             Map.of(
-                    "targetServerType", "primary (the default), secondary or preferSecondary",
-                    "maxLag", "The largest replication lag of a standby, such as 16MB",
-                    "fallbackHosts", "PostgreSQL servers to try while no primary is confirmed",
-                    "restSsl", "Whether the REST API uses TLS",
-                    "restSslRootCert", "The PEM file with the CA certificates of the REST API",
-                    "restSslCert", "The PEM file with the client certificate for the REST API",
-                    "restSslKey", "The PEM file with the unencrypted PKCS#8 key of restSslCert");
+                    "targetServerType",
+                    "primary (the default), preferPrimary, any, preferSecondary or secondary",
+                    "loadBalanceHosts",
+                    "Whether suitable servers are chosen at random (the default)",
+                    "systemIdentifier",
+                    "The system identifier of the cluster, or any",
+                    "maxLag",
+                    "The largest replication lag of a standby, such as 16MB",
+                    "fallbackHosts",
+                    "PostgreSQL servers to try while no primary is confirmed",
+                    "restSsl",
+                    "Whether the REST API uses TLS",
+                    "restSslRootCert",
+                    "The PEM file with the CA certificates of the REST API",
+                    "restSslCert",
+                    "The PEM file with the client certificate for the REST API",
+                    "restSslKey",
+                    "The PEM file with the unencrypted PKCS#8 key of restSslCert");
 
     private final List<Address> seeds;
     private final String database;
@@ -63,6 +83,9 @@ public final class ConnectionSettings {
 
     /// Settings for connections to the primary of a cluster that the caller watches.
     public static ConnectionSettings ofPrimary(String database, Map<String, String> properties) {
+        Stream.concat(OWN.keySet().stream(), Stream.of("loginTimeout"))
+                .filter(properties::containsKey)
+                .forEach(name -> warnOnce(name + " has no effect on a PrimaryDataSource"));
         return new ConnectionSettings(List.of(), database, Map.copyOf(properties), Target.PRIMARY);
     }
 
@@ -80,17 +103,29 @@ public final class ConnectionSettings {
             info.stringPropertyNames()
                     .forEach(name -> properties.put(name, info.getProperty(name)));
         }
+        if (parts.group(2) != null && !parts.group(2).isEmpty()) {
+            properties.put(DATABASE, decode(parts.group(2), "the database name"));
+        }
         if (parts.group(3) != null) {
             for (String parameter : parts.group(3).split("&", -1)) {
                 String[] pair = parameter.split("=", 2);
+                if (pair[0].matches("(?i)(pg)?(host|port)")) {
+                    throw invalid(
+                            "The parameter "
+                                    + pair[0]
+                                    + " is not supported, because the members publish their addresses; see fallbackHosts");
+                }
                 if (!pair[0].isEmpty()) {
-                    properties.put(pair[0], pair.length == 1 ? "" : decode(pair[1], pair[0]));
+                    properties.put(
+                            pair[0].equalsIgnoreCase("dbname") ? DATABASE : pair[0],
+                            pair.length == 1 ? "" : decode(pair[1], pair[0]));
                 }
             }
         }
+        PgjdbcDefaults.addTo(properties);
         return new ConnectionSettings(
                 addresses(parts.group(1), REST_PORT, "the URL"),
-                parts.group(2) == null ? "" : decode(parts.group(2), "the database name"),
+                properties.getOrDefault(DATABASE, ""),
                 properties,
                 parseTarget(properties));
     }
@@ -121,14 +156,23 @@ public final class ConnectionSettings {
     private static Target parseTarget(Map<String, String> properties) throws SQLException {
         String type = properties.getOrDefault("targetServerType", "primary");
         long maxLag = maxLag(properties.get("maxLag"));
-        return switch (type) {
-            case "primary", "master" -> Target.PRIMARY;
-            case "secondary", "slave" -> new Target(true, false, maxLag);
-            case "preferSecondary", "preferSlave" -> new Target(true, true, maxLag);
-            default ->
-                    throw invalid(
-                            "targetServerType", type, "primary, secondary or preferSecondary");
-        };
+        Target.Kind kind =
+                switch (type) {
+                    case "primary", "master" -> Target.Kind.PRIMARY;
+                    case "preferPrimary" -> Target.Kind.PREFER_PRIMARY;
+                    case "any" -> Target.Kind.ANY;
+                    case "preferSecondary", "preferSlave" -> Target.Kind.PREFER_STANDBY;
+                    case "secondary", "slave" -> Target.Kind.STANDBY;
+                    default ->
+                            throw invalid(
+                                    "targetServerType",
+                                    type,
+                                    "primary, preferPrimary, any, preferSecondary or secondary");
+                };
+        return new Target(
+                kind,
+                maxLag,
+                Boolean.parseBoolean(properties.getOrDefault("loadBalanceHosts", "true")));
     }
 
     private static long maxLag(@Nullable String text) throws SQLException {
@@ -177,7 +221,10 @@ public final class ConnectionSettings {
 
     /// Connects to the cluster of this watcher.
     public Connection connect(ClusterWatcher watcher) throws SQLException {
-        return new Connector(watcher, this, validate()).connect();
+        Map<String, String> all = new HashMap<>(properties);
+        PgjdbcDefaults.addTo(all);
+        ConnectionSettings complete = new ConnectionSettings(seeds, database, all, target);
+        return new Connector(watcher, complete, complete.validate()).connect();
     }
 
     /// Reports the usual mistakes even while no server is reachable.
@@ -185,6 +232,9 @@ public final class ConnectionSettings {
     /// @return the login timeout
     private Duration validate() throws SQLException {
         SslMode.of(forDriver());
+        if (properties.containsKey("hostRecheckSeconds")) {
+            warnOnce("hostRecheckSeconds has no effect, because the members are polled");
+        }
         String text = properties.getOrDefault("loginTimeout", "0");
         if (!text.matches("\\d{1,10}(\\.\\d+)?")) {
             throw invalid("loginTimeout", text, "a number of seconds");
@@ -210,6 +260,10 @@ public final class ConnectionSettings {
         }
         Set<Endpoint> endpoints = new LinkedHashSet<>();
         seeds.forEach(seed -> endpoints.add(new Endpoint(seed, https.equals("true"))));
+        String systemId = properties.get("systemIdentifier");
+        if (systemId != null && !systemId.matches("\\d{1,20}|" + Identity.ANY)) {
+            throw invalid("systemIdentifier", systemId, "a number or any");
+        }
         String fallback = properties.get("fallbackHosts");
         try {
             return ClusterWatcher.shared(
@@ -217,7 +271,8 @@ public final class ConnectionSettings {
                     fallback == null
                             ? List.of()
                             : addresses(fallback, POSTGRES_PORT, "fallbackHosts"),
-                    tls);
+                    tls,
+                    systemId);
         } catch (IOException e) {
             throw new SQLNonTransientConnectionException(
                     "Could not set up TLS for the REST API (%s); check restSslRootCert, restSslCert and restSslKey"
@@ -259,6 +314,12 @@ public final class ConnectionSettings {
         copy.putAll(properties);
         copy.keySet().removeAll(OWN.keySet());
         return copy;
+    }
+
+    private static void warnOnce(String message) {
+        if (WARNED.add(message)) {
+            LOG.warning(message);
+        }
     }
 
     private static SQLException invalid(String name, String value, String expected) {

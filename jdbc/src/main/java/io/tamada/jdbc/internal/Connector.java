@@ -20,6 +20,7 @@ final class Connector {
 
     private static final long STAGGER = Duration.ofMillis(500).toNanos();
     private static final long RETRY = Duration.ofMillis(200).toNanos();
+    private static final long RETRY_REFUSED = Duration.ofSeconds(5).toNanos();
 
     /// How long to wait for the first answers of the REST APIs, at most.
     private static final long FIRST_ANSWERS = Duration.ofSeconds(2).toNanos();
@@ -49,7 +50,7 @@ final class Connector {
     }
 
     int turn() {
-        return turn;
+        return target().balanced() ? turn : 0;
     }
 
     boolean isPatient() {
@@ -89,7 +90,7 @@ final class Connector {
 
     private boolean isRetired(Session session) {
         return session.server().standby()
-                && watcher.refusesReads(session.server().address(), target().maxLag());
+                && watcher.refusesReads(session.login(), target().maxLag());
     }
 
     /// Takes the results of the attempts that have finished.
@@ -104,6 +105,7 @@ final class Connector {
                         return session;
                     }
                     attempt.cancel();
+                    throw new SQLException("The server is a former primary", Failures.NOT_NOW);
                 } catch (SQLException e) {
                     failures.put(candidate, new Failure(e, System.nanoTime()));
                 }
@@ -113,12 +115,14 @@ final class Connector {
     }
 
     /// An error that is not an outage ends the call, but only after every candidate has had its
-    /// turn: another server may accept the login.
+    /// turn: another server may accept the login. The refusal of another cluster does not count.
     private void failIfRejected(List<Candidate> candidates) throws SQLException {
         if (failures.keySet().containsAll(candidates)) {
             for (Candidate candidate : candidates) {
                 Failure failure = failures.get(candidate);
-                if (failure != null && !Failures.isOutage(failure.cause())) {
+                if (failure != null
+                        && !Failures.isOutage(failure.cause())
+                        && !watcher.mayBeForeign(candidate)) {
                     throw failure.cause();
                 }
             }
@@ -138,11 +142,20 @@ final class Connector {
         if (running.values().stream().allMatch(attempt -> now - attempt.begun() >= STAGGER)) {
             candidates.stream()
                     .filter(each -> running.keySet().stream().noneMatch(each::isSameServer))
-                    .filter(each -> sinceFailure(each, now) >= RETRY)
+                    .filter(each -> isDue(each, now))
                     .min(Comparator.comparingLong(each -> -sinceFailure(each, now)))
                     .ifPresent(next ->
-                            running.put(next, Attempt.start(next, settings, finished::release)));
+                            running.put(
+                                    next,
+                                    Attempt.start(next, settings, watcher, finished::release)));
         }
+    }
+
+    private boolean isDue(Candidate candidate, long now) {
+        Failure failure = failures.get(candidate);
+        return failure == null
+                || now - failure.at()
+                        >= (Failures.isOutage(failure.cause()) ? RETRY : RETRY_REFUSED);
     }
 
     private long sinceFailure(Candidate candidate, long now) {

@@ -49,10 +49,27 @@ final class MemberApi {
         Map<Long, Boolean> servesReads = new HashMap<>();
         for (long limit : lagLimits) {
             String check = limit == Target.ANY_LAG ? "/replica" : "/replica?lag=" + limit;
-            servesReads.put(limit, role == Role.STANDBY && get(check).ok());
+            servesReads.put(limit, role.isStandby() && get(check).ok());
         }
         String name = body.at("patroni").at("name").text();
-        return new Report(scope, name, role, body.at("timeline").number(), servesReads, askedAt);
+        return new Report(
+                scope,
+                name,
+                role,
+                body.at("timeline").number(),
+                data(body),
+                body.at("postmaster_start_time").text(),
+                servesReads,
+                askedAt);
+    }
+
+    private static Answer.Data data(Json status) {
+        String id = status.at("database_system_identifier").text();
+        return new Answer.Data(
+                id == null || id.isEmpty() ? null : id,
+                status.at("tamada").at("upgrade_system_identifiers").items().stream()
+                        .map(item -> String.valueOf(item.text()))
+                        .toList());
     }
 
     /// Patroni passes `/primary` as soon as it holds the leader key, before the promotion.
@@ -66,7 +83,8 @@ final class MemberApi {
                         ? Role.UNVERIFIED_LEADER
                         : Role.LEADER;
             }
-            case "replica", "standby_leader" -> Role.STANDBY;
+            case "replica" -> Role.STANDBY;
+            case "standby_leader" -> Role.STANDBY_LEADER;
             default -> Role.OTHER;
         };
     }

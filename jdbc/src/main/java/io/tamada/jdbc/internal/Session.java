@@ -13,18 +13,15 @@ final class Session {
 
     private final Connection connection;
     private final Sockets sockets;
-    private final Candidate server;
-    private final long timeline;
+    private final Login login;
     private volatile boolean onPrimary;
     private volatile @Nullable String successor;
 
-    /// @param timeline 0 if unknown
-    Session(Connection connection, Sockets sockets, Candidate server, long timeline) {
+    Session(Connection connection, Sockets sockets, Login login) {
         this.connection = connection;
         this.sockets = sockets;
-        this.server = server;
-        this.timeline = timeline;
-        onPrimary = !server.standby();
+        this.login = login;
+        onPrimary = !login.server().standby();
     }
 
     Connection connection() {
@@ -32,11 +29,11 @@ final class Session {
     }
 
     Candidate server() {
-        return server;
+        return login.server();
     }
 
-    long timeline() {
-        return timeline;
+    Login login() {
+        return login;
     }
 
     boolean isOnPrimary() {
@@ -68,7 +65,7 @@ final class Session {
         try {
             connection.abort(task -> Daemons.start("tamada-jdbc abort", task));
         } catch (SQLException e) {
-            LOG.log(Level.WARNING, "Could not abort a connection to " + server.address(), e);
+            LOG.log(Level.WARNING, "Could not abort a connection to " + server().address(), e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.tamada.jdbc.internal.Answer.Failure;
 import io.tamada.jdbc.internal.Answer.Report;
 import io.tamada.jdbc.internal.Answer.Role;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,86 +32,189 @@ final class Topology {
 
     /// The member that was last confirmed as the primary.
     ///
+    /// @param started the start time of its server; null if unknown
     /// @param since when it was first confirmed
-    record Primary(String name, long timeline, long since) {}
+    record Primary(MemberId member, long timeline, @Nullable String started, long since) {}
 
     private final Set<Endpoint> seeds;
     private final List<Address> fallbackHosts;
-    private final Map<String, Member> members = new LinkedHashMap<>();
+    private final Identity identity;
+    private final TrustedHosts trusted;
+    private final Sites sites = new Sites();
+    private final Map<MemberId, Member> members = new LinkedHashMap<>();
+
+    /// A report that is not believed is stored as a failure.
     private final Map<Endpoint, Answer> answers = new HashMap<>();
+
+    /// The endpoints at which another cluster responds.
+    private final Set<Endpoint> foreign = new HashSet<>();
+
+    // What has arrived before the identity was settled.
+    private final Map<Endpoint, Answer> earlyAnswers = new LinkedHashMap<>();
+    private final Map<Endpoint, List<Member>> earlyLists = new LinkedHashMap<>();
 
     /// The endpoints that have been asked for the members, or have failed.
     private final Set<Endpoint> heard = new HashSet<>();
 
-    private @Nullable String scope;
     private @Nullable Primary primary;
 
     /// The leader according to a DCS watch. It does not expire, because a watch reports changes.
     private @Nullable Report watched;
 
-    Topology(Set<Endpoint> seeds, List<Address> fallbackHosts) {
+    /// @param systemId as for [Identity]
+    Topology(Set<Endpoint> seeds, List<Address> fallbackHosts, @Nullable String systemId) {
         this.seeds = seeds;
         this.fallbackHosts = fallbackHosts;
+        identity = new Identity(seeds, systemId);
+        trusted = new TrustedHosts(seeds, fallbackHosts);
     }
 
     // ---- observations
 
     void answered(Endpoint endpoint, Answer answer, long now) {
-        if (answer instanceof Report report) {
-            scope = scope == null ? report.scope() : scope;
-            if (!Objects.equals(scope, report.scope())) {
-                // Addresses are reused, for example those of pods.
-                String problem =
-                        report.scope() == null
-                                ? "it names no cluster"
-                                : "it belongs to cluster " + report.scope() + ", not to " + scope;
-                answered(endpoint, new Failure(new IOException(problem)), now);
-                return;
-            }
-        } else {
+        answers.remove(endpoint);
+        foreign.remove(endpoint);
+        if (!(answer instanceof Report report)) {
             heard.add(endpoint);
+            answers.put(endpoint, answer);
+        } else if (identity.isSettled()) {
+            judge(endpoint, report, now);
         }
-        answers.put(endpoint, answer);
+        if (!identity.isSettled()) {
+            earlyAnswers.put(endpoint, answer);
+            settle(true, now);
+        }
         confirm(now);
     }
 
+    private void judge(Endpoint endpoint, Report report, long now) {
+        String before = identity.systemId();
+        String objection = identity.admit(endpoint, report, now);
+        forgetIfReplaced(before);
+        if (objection == null) {
+            answers.put(endpoint, report);
+            if (report.role() == Role.STANDBY_LEADER) {
+                sites.follows(report.scope());
+            }
+        } else {
+            heard.add(endpoint);
+            answers.put(endpoint, new Failure(new IOException(objection)));
+            if (report.data().systemId() != null) {
+                foreign.add(endpoint);
+            }
+        }
+    }
+
+    /// Roles and timelines do not carry over to data with another system identifier.
+    private void forgetIfReplaced(@Nullable String formerId) {
+        if (identity.isOther(formerId)) {
+            primary = null;
+            watched = null;
+            answers.clear();
+            foreign.clear();
+        }
+    }
+
+    /// Decides which cluster is meant, if that is possible, and then judges what has arrived so
+    /// far.
+    ///
+    /// @param patient whether more answers are worth waiting for
+    void settle(boolean patient, long now) {
+        identity.settle(earlyAnswers, patient);
+        if (identity.isSettled()) {
+            earlyAnswers.forEach((endpoint, answer) -> answered(endpoint, answer, now));
+            earlyLists.forEach((endpoint, list) -> listed(endpoint, list, now));
+            earlyAnswers.clear();
+            earlyLists.clear();
+        }
+    }
+
     void listed(Endpoint endpoint, List<Member> list, long now) {
+        if (!identity.isSettled()) {
+            earlyLists.put(endpoint, list);
+            return;
+        }
         heard.add(endpoint);
         if (answers.get(endpoint) instanceof Report report) {
-            merge(list, nameOf(endpoint, report), now);
+            trusted.listed(endpoint, list);
+            merge(report.scope(), list, idOf(endpoint, report), now);
         }
     }
 
     /// @param leader the member that holds the leader key, if it runs as a primary
     void watched(
-            String cluster, List<Member> list, @Nullable String leader, long timeline, long now) {
-        scope = cluster;
+            String scope,
+            @Nullable String systemId,
+            List<Member> list,
+            @Nullable String leader,
+            long timeline,
+            long now) {
+        String before = identity.systemId();
+        identity.watched(scope, systemId, now);
+        forgetIfReplaced(before);
+        settle(true, now);
         watched =
-                leader == null
+                leader == null || identity.isOther(systemId)
                         ? null
-                        : new Report(cluster, leader, Role.LEADER, timeline, Map.of(), now);
+                        : new Report(
+                                scope,
+                                leader,
+                                Role.LEADER,
+                                timeline,
+                                new Answer.Data(systemId, List.of()),
+                                null,
+                                Map.of(),
+                                now);
         confirm(now);
-        merge(list, leader, now);
+        trusted.trust(list);
+        merge(scope, list, leader == null ? null : new MemberId(scope, leader), now);
     }
 
-    /// Only the primary's list removes members: while there is none, a member without an agent can
-    /// be the one that accepts writes. The list of any other member can be outdated.
-    private void merge(List<Member> list, @Nullable String author, long now) {
+    /// Judges a server after the login, because an address can change hands at any time.
+    ///
+    /// @throws SQLException if it belongs to another cluster, or is a former primary
+    Login identify(Candidate server, ServerFacts facts, long now) throws SQLException {
+        Report report = server.member() == null ? null : polled(server.member(), now);
+        String objection = identity.admit(facts, report != null);
+        settle(true, now);
+        if (objection != null) {
+            throw new SQLException("The server is not accepted: " + objection, Failures.NOT_NOW);
+        }
+        if (facts.timeline() != 0 && facts.timeline() < server.minTimeline()) {
+            throw new SQLException(
+                    "The server is a former primary on timeline %d; the cluster has reached timeline %d"
+                            .formatted(facts.timeline(), server.minTimeline()),
+                    Failures.NOT_NOW);
+        }
+        if (primary != null) {
+            sites.choose();
+        }
+        return new Login(server, facts, report == null ? null : report.started());
+    }
+
+    /// Only the primary's list removes members of its scope: while there is none, a member without
+    /// an agent can be the one that accepts writes. The list of any other member can be outdated.
+    private void merge(String scope, List<Member> list, @Nullable MemberId author, long now) {
         Primary current = confirmed(now);
         boolean complete =
                 current != null
-                        && current.name().equals(author)
-                        && list.stream().anyMatch(member -> member.name().equals(author));
+                        && author != null
+                        && (current.member().equals(author)
+                                || !current.member().scope().equals(scope))
+                        && list.stream().anyMatch(member -> member.name().equals(author.name()));
         if (complete) {
-            members.clear();
+            members.keySet().removeIf(id -> id.scope().equals(scope));
         }
         for (Member member : list) {
-            if (current == null || !members.containsKey(member.name())) {
-                members.put(member.name(), member);
+            MemberId id = new MemberId(scope, member.name());
+            if (current == null || !members.containsKey(id)) {
+                members.put(id, member);
             }
         }
-        answers.keySet().retainAll(endpoints());
-        heard.retainAll(endpoints());
+        Set<Endpoint> remaining = endpoints();
+        answers.keySet().retainAll(remaining);
+        heard.retainAll(remaining);
+        foreign.retainAll(remaining);
         confirm(now);
     }
 
@@ -118,31 +222,55 @@ final class Topology {
     void suspend() {
         answers.clear();
         heard.clear();
+        foreign.clear();
+        earlyAnswers.clear();
+        earlyLists.clear();
     }
 
     private void confirm(long now) {
-        Set<String> names = new LinkedHashSet<>();
+        leaders(now)
+                .forEach((id, report) -> {
+                    if (primary != null && primary.member().equals(id)) {
+                        primary =
+                                new Primary(
+                                        id,
+                                        report.timeline() == 0
+                                                ? primary.timeline()
+                                                : report.timeline(),
+                                        report.started() == null
+                                                ? primary.started()
+                                                : report.started(),
+                                        primary.since());
+                    } else if (primary == null || supersedes(report, primary, now)) {
+                        primary = new Primary(id, report.timeline(), report.started(), now);
+                    }
+                });
+        Primary current = confirmed(now);
+        if (current != null) {
+            sites.leads(current.member().scope());
+        }
+    }
+
+    /// The members that claim to be the primary.
+    private Map<MemberId, Report> leaders(long now) {
+        Set<MemberId> ids = new LinkedHashSet<>();
         answers.forEach((endpoint, answer) -> {
-            String name = answer instanceof Report report ? nameOf(endpoint, report) : null;
-            if (name != null) {
-                names.add(name);
+            MemberId id = answer instanceof Report report ? idOf(endpoint, report) : null;
+            if (id != null) {
+                ids.add(id);
             }
         });
         if (watched != null && watched.name() != null) {
-            names.add(watched.name());
+            ids.add(new MemberId(watched.scope(), watched.name()));
         }
-        for (String name : names) {
-            Report report = reportOf(name, now);
-            if (report == null || !report.role().leads()) {
-                continue;
-            }
-            if (primary != null && primary.name().equals(name)) {
-                long timeline = report.timeline() == 0 ? primary.timeline() : report.timeline();
-                primary = new Primary(name, timeline, primary.since());
-            } else if (primary == null || supersedes(report, primary, now)) {
-                primary = new Primary(name, report.timeline(), now);
+        Map<MemberId, Report> leaders = new LinkedHashMap<>();
+        for (MemberId id : ids) {
+            Report report = reportOf(id, now);
+            if (report != null && report.role().leads()) {
+                leaders.put(id, report);
             }
         }
+        return leaders;
     }
 
     /// No single sign is enough. A response can be delayed, a standby can be promoted by hand, and
@@ -151,31 +279,52 @@ final class Topology {
         boolean laterTimeline = claim.timeline() > former.timeline();
         boolean holdsKey = claim.role() == Role.LEADER;
         boolean askedLater = claim.askedAt() - former.since() > 0;
-        Report own = reportOf(former.name(), now);
+        if (!claim.scope().equals(former.member().scope())) {
+            return holdsKey
+                    && askedLater
+                    && confirmed(now) == null
+                    && (isLinked(claim.scope()) || !sites.isChosen());
+        }
+        Report own = reportOf(former.member(), now);
         return switch (own == null ? Role.OTHER : own.role()) {
             case LEADER -> holdsKey && laterTimeline;
             case UNVERIFIED_LEADER -> holdsKey && (laterTimeline || askedLater);
-            case STANDBY, OTHER -> laterTimeline || (holdsKey && askedLater);
+            case STANDBY_LEADER, STANDBY, OTHER -> laterTimeline || (holdsKey && askedLater);
         };
     }
 
-    private @Nullable String nameOf(Endpoint endpoint, Report report) {
+    private boolean isLinked(String scope) {
+        return primary == null || sites.areLinked(primary.member().scope(), scope);
+    }
+
+    private @Nullable MemberId idOf(Endpoint endpoint, Report report) {
         return report.name() != null
-                ? report.name()
-                : members.values().stream()
-                        .filter(member -> endpoint.equals(member.api()))
-                        .map(Member::name)
+                ? new MemberId(report.scope(), report.name())
+                : members.entrySet().stream()
+                        .filter(entry -> endpoint.equals(entry.getValue().api()))
+                        .map(Map.Entry::getKey)
+                        .filter(id -> id.scope().equals(report.scope()))
                         .findFirst()
                         .orElse(null);
     }
 
-    /// The newest report that still counts. A member can have several endpoints, under other names.
-    private @Nullable Report reportOf(String name, long now) {
-        Report newest = watched != null && name.equals(watched.name()) ? watched : null;
+    /// The newest report that still counts.
+    private @Nullable Report reportOf(MemberId id, long now) {
+        Report polled = polled(id, now);
+        return watched != null
+                        && id.name().equals(watched.name())
+                        && (polled == null || polled.askedAt() - watched.askedAt() <= 0)
+                ? watched
+                : polled;
+    }
+
+    /// The same, from the member itself. It can have several endpoints, under other names.
+    private @Nullable Report polled(MemberId id, long now) {
+        Report newest = null;
         for (Map.Entry<Endpoint, Answer> entry : answers.entrySet()) {
             if (entry.getValue() instanceof Report report
                     && now - report.askedAt() < FRESH
-                    && name.equals(nameOf(entry.getKey(), report))
+                    && id.equals(idOf(entry.getKey(), report))
                     && (newest == null || report.askedAt() - newest.askedAt() > 0)) {
                 newest = report;
             }
@@ -198,79 +347,129 @@ final class Topology {
 
     /// The primary, if it still reports that it leads.
     @Nullable Primary confirmed(long now) {
-        Report report = primary == null ? null : reportOf(primary.name(), now);
+        Report report = primary == null ? null : reportOf(primary.member(), now);
         return report != null && report.role().leads() ? primary : null;
     }
 
     @Nullable Address addressOf(@Nullable Primary which) {
-        Member member = which == null ? null : members.get(which.name());
+        Member member = which == null ? null : members.get(which.member());
         return member == null ? null : member.postgres();
+    }
+
+    /// Why it is not known which cluster the application means; null if nothing is in dispute.
+    @Nullable String dispute(long now) {
+        List<String> leading =
+                sites.isChosen()
+                        ? List.of()
+                        : leaders(now).keySet().stream()
+                                .map(MemberId::scope)
+                                .distinct()
+                                .sorted()
+                                .toList();
+        return leading.size() > 1
+                ? "each of the clusters "
+                        + leading
+                        + " has a primary; demote one, or remove it from the URL"
+                : identity.dispute();
     }
 
     /// The servers to try, best first.
     ///
-    /// @param turn spreads connections over the standbys
+    /// @param turn spreads connections over equally suitable servers
     /// @param patient whether to offer only confirmed servers while first answers are outstanding
     List<Candidate> candidates(Target target, int turn, boolean patient, long now) {
-        boolean outstanding = !heard.containsAll(endpoints());
-        List<Candidate> found = new ArrayList<>();
-        if (target.standby()) {
-            List<Candidate> unverified = new ArrayList<>();
-            for (Member member : members.values()) {
-                if (member.postgres() == null) {
-                    continue;
-                }
-                Candidate standby = new Candidate(member.postgres(), true, true, 0);
-                Report report = reportOf(member.name(), now);
-                Boolean serves = report == null ? null : report.servesReads().get(target.maxLag());
-                outstanding |= report != null && serves == null;
-                if (Boolean.TRUE.equals(serves)) {
-                    found.add(standby);
-                } else if (report == null
-                        && !member.noLoadBalance()
-                        && target.maxLag() == Target.ANY_LAG) {
-                    unverified.add(standby);
-                }
-            }
-            Collections.rotate(found, turn);
-            if (patient && outstanding) {
-                return found;
-            }
-            found.addAll(unverified);
+        boolean waits = patient && !heard.containsAll(endpoints());
+        if (dispute(now) != null || (waits && !sites.isChosen() && hasSeveralScopes())) {
+            return List.of();
         }
-        if (target.primary()) {
-            Address confirmed = addressOf(confirmed(now));
-            if (confirmed != null) {
-                found.add(new Candidate(confirmed, false, true, 0));
-            } else if (!patient || !outstanding) {
-                found.addAll(possiblePrimaries(now));
+        List<Candidate> primaries = target.primary() ? primaries(waits, now) : List.of();
+        List<Candidate> eligible = new ArrayList<>();
+        List<Candidate> unverified = new ArrayList<>();
+        boolean unchecked = waits;
+        for (Map.Entry<MemberId, Member> entry : members.entrySet()) {
+            Member member = entry.getValue();
+            if (member.postgres() == null || isExcluded(entry.getKey(), now)) {
+                continue;
+            }
+            Candidate standby = new Candidate(member.postgres(), true, entry.getKey(), 0);
+            Report report = reportOf(entry.getKey(), now);
+            Boolean serves = report == null ? null : report.servesReads().get(target.maxLag());
+            unchecked |= patient && report != null && serves == null;
+            if (Boolean.TRUE.equals(serves)) {
+                eligible.add(standby);
+            } else if (report == null
+                    && !member.noLoadBalance()
+                    && target.maxLag() == Target.ANY_LAG) {
+                unverified.add(standby);
             }
         }
-        return found;
+        boolean hasPrimary = confirmed(now) != null;
+        if (target.kind() == Target.Kind.ANY && hasPrimary) {
+            eligible.addAll(0, primaries);
+        }
+        Collections.rotate(eligible, turn);
+        List<List<Candidate>> groups =
+                switch (target.kind()) {
+                    case PRIMARY -> List.of(primaries);
+                    // A standby must not win only because its login is faster.
+                    case PREFER_PRIMARY ->
+                            (waits || (patient && hasPrimary))
+                                    ? List.of(primaries)
+                                    : List.of(primaries, eligible, unverified);
+                    case ANY, PREFER_STANDBY, STANDBY ->
+                            unchecked
+                                    ? List.of(eligible)
+                                    : List.of(eligible, unverified, primaries);
+                };
+        return groups.stream().flatMap(List::stream).distinct().toList();
+    }
+
+    private boolean hasSeveralScopes() {
+        return answers.values().stream()
+                        .filter(Report.class::isInstance)
+                        .map(answer -> ((Report) answer).scope())
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    /// Whether another cluster has the member's address, or its scope has gone its own way.
+    private boolean isExcluded(MemberId id, long now) {
+        Member member = members.get(id);
+        return !isLinked(id.scope())
+                || (member != null && foreign.contains(member.api()) && polled(id, now) == null);
+    }
+
+    private List<Candidate> primaries(boolean onlyConfirmed, long now) {
+        Primary current = confirmed(now);
+        Address address = addressOf(current);
+        if (current != null && address != null && !isExcluded(current.member(), now)) {
+            return List.of(new Candidate(address, false, current.member(), 0));
+        }
+        return onlyConfirmed ? List.of() : possiblePrimaries(now);
     }
 
     /// The last known servers, without those that report being standbys.
     private List<Candidate> possiblePrimaries(long now) {
         long minTimeline = primary == null ? 0 : primary.timeline();
         Address last = addressOf(primary);
-        Set<Address> published = new LinkedHashSet<>();
-        Set<Address> standbys = new HashSet<>();
-        for (Member member : members.values()) {
-            Report report = reportOf(member.name(), now);
+        Map<Address, MemberId> published = new LinkedHashMap<>();
+        Set<Address> unsuitable = new HashSet<>();
+        members.forEach((id, member) -> {
+            Report report = reportOf(id, now);
             if (member.postgres() != null) {
-                published.add(member.postgres());
-                if (report != null && report.role() == Role.STANDBY) {
-                    standbys.add(member.postgres());
+                published.put(member.postgres(), id);
+                if (isExcluded(id, now) || (report != null && report.role().isStandby())) {
+                    unsuitable.add(member.postgres());
                 }
             }
-        }
-        return Stream.of(published, fallbackHosts, unlistedSeeds(published))
+        });
+        return Stream.of(published.keySet(), fallbackHosts, unlistedSeeds(published.keySet()))
                 .<Address>flatMap(Collection::stream)
                 .distinct()
-                .filter(address -> !standbys.contains(address))
+                .filter(address -> !unsuitable.contains(address))
                 .sorted(Comparator.comparing(address -> !address.equals(last)))
-                .map(address ->
-                        new Candidate(address, false, published.contains(address), minTimeline))
+                .map(address -> new Candidate(address, false, published.get(address), minTimeline))
                 .toList();
     }
 
@@ -288,29 +487,63 @@ final class Topology {
                         .toList();
     }
 
-    /// Whether another server is confirmed as the primary. An address that the cluster does not
-    /// publish may be an alias of the primary, so the timeline decides for it.
-    ///
-    /// @param timeline the timeline that the server was on; 0 if unknown
-    boolean isDeposed(Candidate server, long timeline, long now) {
-        Primary current = confirmed(now);
-        if (current == null) {
+    /// Whether this is only the last known address of a member.
+    boolean mayBeForeign(Candidate server, long now) {
+        return server.member() != null && reportOf(server.member(), now) == null;
+    }
+
+    /// The names for which this server's certificate may be valid.
+    List<String> trustedHosts(Candidate server) {
+        return trusted.of(
+                server.address(),
+                seeds.stream()
+                        .filter(seed ->
+                                answers.get(seed) instanceof Report report
+                                        && Objects.equals(server.member(), idOf(seed, report)))
+                        .map(seed -> seed.address().host())
+                        .toList());
+    }
+
+    /// Whether a session is known to be on the primary's server. A running server can get another
+    /// address or member name, and another server can get either one.
+    boolean isOn(Primary current, Login login) {
+        if (identity.isOther(login.facts().systemId())) {
             return false;
         }
-        Address address = addressOf(current);
-        if (address != null && (server.published() || server.address().equals(address))) {
-            return !server.address().equals(address);
+        boolean sameMember = current.member().equals(login.server().member());
+        boolean sameAddress = login.server().address().equals(addressOf(current));
+        if (sameMember == sameAddress) {
+            return sameMember;
         }
+        if (login.started() != null && current.started() != null) {
+            return login.started().equals(current.started());
+        }
+        return sameAddress || !isOnOtherTimeline(current, login);
+    }
+
+    private static boolean isOnOtherTimeline(Primary current, Login login) {
+        long timeline = login.facts().timeline();
         return timeline != 0 && current.timeline() != 0 && timeline != current.timeline();
     }
 
-    /// Whether the member at this address reports that it should not get read traffic.
-    boolean refusesReads(Address address, long maxLag, long now) {
-        return members.values().stream()
-                .filter(member -> address.equals(member.postgres()))
-                .map(member -> reportOf(member.name(), now))
-                .anyMatch(report ->
-                        report != null && !report.servesReads().getOrDefault(maxLag, true));
+    /// Whether another server is confirmed as the primary. An address that the cluster does not
+    /// publish may be an alias of the primary, so the timeline decides for it.
+    boolean isDeposed(Login login, long now) {
+        Primary current = confirmed(now);
+        return current != null
+                && !isOn(current, login)
+                && (identity.isOther(login.facts().systemId())
+                        || (login.server().published() && addressOf(current) != null)
+                        || isOnOtherTimeline(current, login));
+    }
+
+    /// Whether a standby has been left behind, or reports that it should not get read traffic.
+    boolean refusesReads(Login login, long maxLag, long now) {
+        MemberId id = login.server().member();
+        Report report = id == null ? null : reportOf(id, now);
+        return identity.isOther(login.facts().systemId())
+                || (id != null && !isLinked(id.scope()))
+                || (report != null && !report.servesReads().getOrDefault(maxLag, true));
     }
 
     boolean hasMembers() {

@@ -16,7 +16,9 @@ public final class TrackingSocketFactory extends SocketFactory {
 
     private static final ThreadLocal<Sockets> CURRENT = new ThreadLocal<>();
     private static final Driver PGJDBC = new Driver();
-    private static final boolean VISIBLE = isVisibleToPgjdbc();
+
+    /// Whether pgjdbc can load the classes of this driver.
+    static final boolean VISIBLE = isVisibleToPgjdbc();
 
     private final Sockets sockets = CURRENT.get();
 

@@ -16,6 +16,12 @@ class SpringDriverNameTest {
     private static final String DRIVER = "spring.datasource.driver-class-name";
 
     private static @Nullable String driver(Map<String, Object> properties) {
+        return driver(properties, Map.of());
+    }
+
+    /// @param later the properties that a test adds after the context has been prepared
+    private static @Nullable String driver(
+            Map<String, Object> properties, Map<String, Object> later) {
         try (GenericApplicationContext context = new GenericApplicationContext()) {
             context.getEnvironment()
                     .getPropertySources()
@@ -26,6 +32,11 @@ class SpringDriverNameTest {
                                             ApplicationContextInitializer.class, null)
                                     .getFirst();
             initializer.initialize(context);
+            context.getBeanFactoryPostProcessors()
+                    .forEach(each -> each.postProcessBeanFactory(context.getBeanFactory()));
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("test", later));
             return context.getEnvironment().getProperty(DRIVER);
         }
     }
@@ -38,5 +49,15 @@ class SpringDriverNameTest {
         assertThat(driver(Map.of(URL, "jdbc:postgresql://node1/shop"))).isNull();
         assertThat(driver(Map.of(URL, "${undefined}"))).isNull();
         assertThat(driver(Map.of())).isNull();
+    }
+
+    @Test
+    void replacesPgjdbcOnlyWhileTheUrlIsItsOwn() {
+        Map<String, Object> named =
+                Map.of(URL, "jdbc:tamada://node1/shop", DRIVER, "org.postgresql.Driver");
+        Map<String, Object> plain = Map.of(URL, "jdbc:postgresql://node1/shop");
+        assertThat(driver(named)).isEqualTo("io.tamada.jdbc.TamadaDriver");
+        assertThat(driver(named, plain)).isEqualTo("org.postgresql.Driver");
+        assertThat(driver(Map.of(URL, "jdbc:tamada://node1/shop"), plain)).isNull();
     }
 }

@@ -17,9 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TopologyTest {
 
     private static final long LIMIT = 1024;
-    private static final Target STANDBY = new Target(true, false, Target.ANY_LAG);
+    private static final Target STANDBY = new Target(Target.Kind.STANDBY, Target.ANY_LAG, true);
+    private static final Answer.Data DATA = new Answer.Data("1", List.of());
+    private static final ServerFacts FACTS = new ServerFacts(false, "shop", "1", 2);
 
-    private final Topology topology = new Topology(Set.of(api("a"), api("b")), List.of());
+    private final Topology topology = new Topology(Set.of(api("a"), api("b")), List.of(), "1");
     private long now;
 
     private static Endpoint api(String name) {
@@ -35,7 +37,10 @@ class TopologyTest {
     }
 
     private void reports(String name, Role role, long timeline, Map<Long, Boolean> reads) {
-        topology.answered(api(name), new Report("shop", name, role, timeline, reads, ++now), ++now);
+        topology.answered(
+                api(name),
+                new Report("shop", name, role, timeline, DATA, null, reads, ++now),
+                ++now);
     }
 
     private void fails(String... names) {
@@ -67,7 +72,14 @@ class TopologyTest {
     }
 
     private boolean isDeposed(String name) {
-        return topology.isDeposed(new Candidate(new Address(name, 5432), false, true, 0), 0, now);
+        return topology.isDeposed(login(name), now);
+    }
+
+    private static Login login(String name) {
+        return new Login(
+                new Candidate(new Address(name, 5432), false, new MemberId("shop", name), 0),
+                FACTS,
+                "noon");
     }
 
     @Test
@@ -110,7 +122,7 @@ class TopologyTest {
     @Test
     void aDelayedResponseOfTheFormerPrimaryChangesNothing() {
         healthy();
-        Report delayed = new Report("shop", "a", Role.LEADER, 2, Map.of(), ++now);
+        Report delayed = new Report("shop", "a", Role.LEADER, 2, DATA, null, Map.of(), ++now);
         reports("b", Role.LEADER, 3);
         fails("b");
         topology.answered(api("a"), delayed, ++now);
@@ -153,23 +165,26 @@ class TopologyTest {
         reports("b", Role.STANDBY, 2);
         lists("b", "b");
         assertThat(topology.candidates(Target.PRIMARY, 0, true, now))
-                .containsExactly(new Candidate(new Address("a", 5432), false, false, 0));
+                .containsExactly(new Candidate(new Address("a", 5432), false, null, 0));
     }
 
     @Test
     void anAliasIsJudgedByItsTimeline() {
         healthy();
-        Candidate alias = new Candidate(new Address("alias", 5432), false, false, 0);
-        assertThat(topology.isDeposed(alias, 2, now)).isFalse();
+        Candidate alias = new Candidate(new Address("alias", 5432), false, null, 0);
+        assertThat(topology.isDeposed(new Login(alias, FACTS, null), now)).isFalse();
         reports("b", Role.LEADER, 3);
-        assertThat(topology.isDeposed(alias, 2, now)).isTrue();
+        assertThat(topology.isDeposed(new Login(alias, FACTS, null), now)).isTrue();
     }
 
     @Test
     void aMemberOfAnotherClusterIsIgnored() {
         healthy();
         fails("a");
-        topology.answered(api("b"), new Report("other", "b", Role.LEADER, 9, Map.of(), ++now), now);
+        topology.answered(
+                api("b"),
+                new Report("other", "b", Role.LEADER, 9, DATA, null, Map.of(), ++now),
+                now);
         lists("b", "b", "x");
         assertThat(isDeposed("a")).isFalse();
         assertThat(primaries()).doesNotContain("x");
@@ -178,7 +193,8 @@ class TopologyTest {
 
     @Test
     void aPatroniThatReportsNoNameIsKnownByItsAddress() {
-        topology.answered(api("b"), new Report("shop", null, Role.LEADER, 1, Map.of(), now), now);
+        topology.answered(
+                api("b"), new Report("shop", null, Role.LEADER, 1, DATA, null, Map.of(), now), now);
         lists("b", "a", "b");
         assertThat(hosts(Target.PRIMARY, true)).containsExactly("b");
     }
@@ -186,10 +202,10 @@ class TopologyTest {
     @Test
     void aDcsWatchIsEnoughAndYieldsToANewerLeader() {
         List<Member> all = List.of(member("a"), member("b"), member("c"));
-        topology.watched("shop", all, "a", 1, now);
+        topology.watched("shop", "1", all, "a", 1, now);
         now += 10 * Topology.FRESH;
         assertThat(primaries()).containsExactly("a");
-        topology.watched("shop", all, "b", 2, ++now);
+        topology.watched("shop", "1", all, "b", 2, ++now);
         assertThat(isDeposed("a")).isTrue();
         reports("c", Role.LEADER, 3);
         assertThat(primaries()).containsExactly("c");
@@ -198,18 +214,18 @@ class TopologyTest {
     @Test
     void standbysMustPassTheirCheck() {
         healthy();
-        Target limited = new Target(true, true, LIMIT);
+        Target limited = new Target(Target.Kind.PREFER_STANDBY, LIMIT, true);
         assertThat(hosts(limited, true)).as("not checked yet").isEmpty();
 
         reports("a", Role.LEADER, 2, Map.of(LIMIT, false));
         reports("b", Role.STANDBY, 2, Map.of(LIMIT, false));
         reports("c", Role.STANDBY, 2, Map.of(LIMIT, true));
         assertThat(hosts(limited, true)).containsExactly("c", "a");
-        assertThat(topology.refusesReads(new Address("b", 5432), LIMIT, now)).isTrue();
+        assertThat(topology.refusesReads(login("b"), LIMIT, now)).isTrue();
 
         fails("c");
         assertThat(hosts(limited, true)).as("its lag is unknown").containsExactly("a");
-        assertThat(topology.refusesReads(new Address("c", 5432), LIMIT, now)).isFalse();
+        assertThat(topology.refusesReads(login("c"), LIMIT, now)).isFalse();
     }
 
     @Test
@@ -219,5 +235,52 @@ class TopologyTest {
         topology.listed(api("a"), List.of(member("a"), member("b"), tagged), now);
         fails("b", "c");
         assertThat(hosts(STANDBY, false)).containsExactly("b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a, moved, noon, false",
+        "a, moved, , false",
+        "a, moved, night, true",
+        "renamed, a, noon, false",
+        "renamed, a, night, true"
+    })
+    void aServerIsNotItsAddressOrItsName(
+            String name, String host, String started, boolean deposed) {
+        healthy();
+        topology.answered(
+                api("a"),
+                new Report("shop", name, Role.LEADER, 2, DATA, started, Map.of(), ++now),
+                now);
+        topology.listed(
+                api("a"), List.of(new Member(name, api("a"), new Address(host, 5432), false)), now);
+        assertThat(primaries()).containsExactly(host);
+        assertThat(isDeposed("a")).isEqualTo(deposed);
+    }
+
+    @Test
+    void anyAndPreferPrimaryAlsoUseStandbys() {
+        healthy();
+        reports("a", Role.LEADER, 2, Map.of(LIMIT, false));
+        reports("b", Role.STANDBY, 2, Map.of(LIMIT, true));
+        reports("c", Role.STANDBY, 2, Map.of(LIMIT, false));
+        Target preferring = new Target(Target.Kind.PREFER_PRIMARY, LIMIT, true);
+        assertThat(hosts(new Target(Target.Kind.ANY, LIMIT, true), true)).containsExactly("a", "b");
+        assertThat(hosts(preferring, true)).containsExactly("a");
+        fails("a");
+        assertThat(hosts(preferring, true)).containsExactly("a", "b");
+    }
+
+    @Test
+    void onlyAnAuthenticatedListAddsANameToVerify() {
+        healthy();
+        assertThat(topology.trustedHosts(login("c").server())).containsExactlyInAnyOrder("a", "b");
+        Endpoint secure = new Endpoint(new Address("a", 8008), true);
+        for (Endpoint seed : List.of(secure, api("a"))) {
+            TrustedHosts hosts = new TrustedHosts(Set.of(seed), List.of());
+            hosts.listed(secure, List.of(member("c")));
+            assertThat(hosts.of(new Address("c", 5432), List.of()).contains("c"))
+                    .isEqualTo(seed.https());
+        }
     }
 }

@@ -62,15 +62,19 @@ public final class Certificates {
     /// Signs a certificate that is valid now, with an elliptic-curve key.
     ///
     /// @param name common name and file name
-    /// @param address the IP address it is valid for
+    /// @param address the IP address or DNS name it is valid for
     public Signed sign(String name, String address) throws IOException, InterruptedException {
-        return signed(name, "-keyalg", "EC", "-ext", "san=ip:" + address);
+        return signed(name, "-keyalg", "EC", "-ext", alternativeName(address));
     }
 
     /// As [#sign], with an RSA key.
     public Signed signRsa(String name, String address) throws IOException, InterruptedException {
         // Generating a key of keytool's default size can take over a minute on a busy host.
-        return signed(name, "-keyalg", "RSA", "-keysize", "2048", "-ext", "san=ip:" + address);
+        return signed(name, "-keyalg", "RSA", "-keysize", "2048", "-ext", alternativeName(address));
+    }
+
+    private static String alternativeName(String address) {
+        return (address.matches("[\\d.]+|.*:.*") ? "san=ip:" : "san=dns:") + address;
     }
 
     /// Signs a certificate that has already expired.

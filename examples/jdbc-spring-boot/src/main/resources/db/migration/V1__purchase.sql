@@ -1,0 +1,1 @@
+CREATE TABLE purchase (id uuid PRIMARY KEY, article text NOT NULL);

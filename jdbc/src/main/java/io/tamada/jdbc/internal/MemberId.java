@@ -1,0 +1,4 @@
+package io.tamada.jdbc.internal;
+
+/// Names a member. The members of a standby cluster can have the names of those that they follow.
+record MemberId(String scope, String name) {}
