@@ -143,6 +143,11 @@ final class DynamicSettings {
                             OPTIONAL_TEXT,
                             "Delay before the standby leader applies WAL."),
                     dynamic(
+                                    "archived_timeline",
+                                    number(0, Integer.MAX_VALUE),
+                                    "Confirms that streamed WAL archives have the history files up to this timeline, which ends the alarm `timeline_gap`.")
+                            .or("0"),
+                    dynamic(
                                     "member_slots_ttl",
                                     seconds(0),
                                     "Time for which the replication slot of an absent member is retained.")

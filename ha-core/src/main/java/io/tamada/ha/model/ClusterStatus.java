@@ -26,7 +26,7 @@ public record ClusterStatus(
         @Nullable Reservation reservation) {
 
     /// A timeline number that a lease holder takes before it is promoted. Later promotions use
-    /// higher numbers, whether or not this one happened.
+    /// higher numbers, unless it is withdrawn as unused.
     public record Reservation(Timeline timeline, MemberName member) {}
 
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());

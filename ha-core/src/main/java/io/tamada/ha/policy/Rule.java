@@ -155,6 +155,7 @@ public enum Rule {
     LEASE_TOO_SHORT_TO_PROMOTE(
             "postponing promotion until the lease is renewed: it expires in %s ms"),
     RESERVE_TIMELINE("reserving timeline %s before promotion"),
+    WITHDRAW_TIMELINE("withdrawing the reservation of timeline %s, which was not used"),
     TIMELINE_NOT_RESERVED(
             "postponing promotion because the timeline could not be reserved in the DCS"),
     PROMOTE("promoted self to leader by acquiring session lock"),

@@ -10,6 +10,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.Waits;
 import io.tamada.ha.policy.recovery.ConnectionRules;
 import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.recovery.TimelineGaps;
 import io.tamada.ha.policy.standby.StarvedStandby;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -80,6 +81,7 @@ final class Alarms {
         reported.forEach(problem -> add(all, problem));
         add(all, explained ? null : Waits.problem(seen, step));
         add(all, StarvedStandby.problem(seen, step.memory()));
+        add(all, TimelineGaps.problem(seen));
         Map<AlarmCode, Instant> before = since;
         since = new HashMap<>();
         List<Alarm> alarms = new ArrayList<>();

@@ -179,4 +179,12 @@ class MissingWalRulesTest {
         after.turn().ends(Rule.FOLLOWS);
         after.later(Duration.ofHours(1)).turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
+
+    @Test
+    void the_advice_names_restore_command_before_another_restore() {
+        Observation seen =
+                given().missingWal(new MissingWal("removed", false, Duration.ZERO)).observation();
+        assertThat(String.valueOf(Problems.ofMissingWal(seen, null)))
+                .containsSubsequence("recovery_conf.restore_command", "reinit");
+    }
 }

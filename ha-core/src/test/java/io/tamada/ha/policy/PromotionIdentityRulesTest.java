@@ -20,8 +20,10 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.recovery.TimelineGaps;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.ha.port.TaskResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// branch.
 class PromotionIdentityRulesTest {
 
+    private static final TaskResult REFUSED = new TaskResult.Failed("pre_promote", false);
     private static final long FORK = 0x200;
     private static final Lineage FIRST = Lineage.parse("1@0/0");
     private static final Lineage EARLIER = Lineage.parse("1@0/0 2@0/200#10");
@@ -142,6 +145,59 @@ class PromotionIdentityRulesTest {
 
         assertThat(status.reservation()).isNull();
         assertThat(status.lineage()).isEqualTo(THIRD);
+    }
+
+    private static Given promotionEnds(Given member, TaskResult result) {
+        Turn begun = member.turn();
+        return begun.after().ended(begun.begun(Rule.PROMOTE), result);
+    }
+
+    @Test
+    void a_number_is_given_back_if_pre_promote_refuses() {
+        Turn turn = promotionEnds(candidate(FIRST, 1000).iLead(), REFUSED).turn();
+        turn.passes(Rule.WITHDRAW_TIMELINE).passes(Rule.PRE_PROMOTE_FAILED);
+        assertThat(turn.after().view.status().reservation()).isNull();
+    }
+
+    @Test
+    void a_withdrawal_restores_the_reservation_of_a_lost_member() {
+        Turn turn = promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "b"), REFUSED).turn();
+        assertThat(turn.after().view.status().reservation())
+                .isEqualTo(new ClusterStatus.Reservation(Timeline.of(2), MemberName.of("b")));
+    }
+
+    @Test
+    void a_number_that_the_server_may_have_used_stays_reserved() {
+        Given timedOut =
+                promotionEnds(
+                                candidate(FIRST, 1000).iLead(),
+                                new TaskResult.Failed("timed out", true))
+                        .turn()
+                        .after()
+                        .idle();
+        promotionEnds(timedOut, REFUSED)
+                .turn()
+                .passes(Rule.PRE_PROMOTE_FAILED)
+                .never(Rule.WITHDRAW_TIMELINE);
+        // Reserved by an earlier agent, or under an earlier lease.
+        promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "a"), REFUSED)
+                .turn()
+                .passes(Rule.PRE_PROMOTE_FAILED)
+                .never(Rule.WITHDRAW_TIMELINE);
+    }
+
+    @Test
+    void a_gap_is_reported_for_a_streamed_archive_until_it_is_confirmed() {
+        Given leader =
+                candidate(THIRD, 1000)
+                        .iLead()
+                        .primary(3, 1000, "", Given.sender("walreceiver", "async", 1000));
+        assertThat(TimelineGaps.problem(leader.observation())).isNull();
+        leader.primary(3, 1000, "", Given.sender("barman_receive_wal", "async", 1000));
+        assertThat(String.valueOf(TimelineGaps.problem(leader.observation())))
+                .contains("00000002.history", "archived_timeline=3");
+        assertThat(TimelineGaps.problem(leader.config("archived_timeline", 3).observation()))
+                .isNull();
     }
 
     // ---- elections

@@ -656,4 +656,49 @@ class RecoveryRulesTest {
         assertThat(turn.memory().standby().wal())
                 .isEqualTo(new StandbyState.WalProgress(Lsn.of(1000), true, given().now));
     }
+
+    /// A standby that was started so often, and has crashed each time.
+    private static Given crashedAfter(int starts) {
+        Given member = given().standbyDown();
+        for (int i = 0; i < starts; i++) {
+            member =
+                    member.ended(
+                                    new StartStandby(upstreamOf("b"), false, START),
+                                    TaskResult.success())
+                            .turn()
+                            .after()
+                            .idle();
+        }
+        return member;
+    }
+
+    @Test
+    void a_server_that_keeps_crashing_is_started_less_and_less_often() {
+        crashedAfter(4).turn().ends(Rule.START_STANDBY);
+        crashedAfter(5).later(Duration.ofSeconds(3)).turn().holds(Rule.START_FAILED);
+        crashedAfter(5).later(Duration.ofSeconds(4)).turn().ends(Rule.START_STANDBY);
+        crashedAfter(7).later(Duration.ofSeconds(15)).turn().holds(Rule.START_FAILED);
+        crashedAfter(70).later(Duration.ofSeconds(30)).turn().ends(Rule.START_STANDBY);
+    }
+
+    @Test
+    void a_server_that_has_stayed_up_is_started_at_once() {
+        crashedAfter(9)
+                .later(Duration.ofSeconds(10))
+                .postgres(Given.streaming(1, 1000, upstreamOf("b")))
+                .turn()
+                .after()
+                .standbyDown()
+                .turn()
+                .ends(Rule.START_STANDBY);
+    }
+
+    @Test
+    void a_leader_that_keeps_crashing_makes_way_instead_of_waiting() {
+        crashedAfter(5)
+                .iLead()
+                .peer("b", Answers.standbyAt(1000))
+                .turn()
+                .passes(Rule.RELEASE_CRASHED);
+    }
 }

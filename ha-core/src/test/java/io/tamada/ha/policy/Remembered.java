@@ -117,7 +117,12 @@ final class Remembered {
                         lastHealthy, dcs, from.cluster().heartbeat(), from.cluster().leaderProbe()),
                 new BootstrapState(bootstrap, from.bootstrap().idleClaim()),
                 new StartState(
-                        recovering, startFailedNanos, crashRecoveryTried, startTimeout, startOwed),
+                        recovering,
+                        startFailedNanos,
+                        crashRecoveryTried,
+                        startTimeout,
+                        startOwed,
+                        from.start().attempts()),
                 rewind,
                 new StandbyState(stream, wal, slotCopy, clonedForWalNanos),
                 new ElectionState(
@@ -137,7 +142,8 @@ final class Remembered {
                         failedPromotions,
                         from.leader().syncBeforeClaim(),
                         isStandbyLeader,
-                        slotsSeen),
+                        slotsSeen,
+                        from.leader().unusedNumber()),
                 new ReplicationState(sync, from.replication().senders()),
                 steppingDown,
                 from.upgrade());

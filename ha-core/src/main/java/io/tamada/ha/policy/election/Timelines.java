@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.election;
 
 import io.tamada.ha.dcs.DcsEntry;
+import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -11,9 +12,11 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.policy.leader.LeaderState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -49,9 +52,38 @@ public final class Timelines {
             return d.holdFor(SOON, Rule.TIMELINE_NOT_RESERVED);
         }
         Timeline next = Timeline.of(Math.max(used, reserved(view)) + 1);
-        ClusterStatus status =
-                view.status().withReservation(new ClusterStatus.Reservation(next, d.me()));
+        ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
+        LeaderState.reserves(d, new LeaderState.UnusedNumber(reservation, last));
+        ClusterStatus status = view.status().withReservation(reservation);
         return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
+    }
+
+    /// Gives back a number that no server was asked to use, before the lease is released. The next
+    /// leader would otherwise skip it, and a streamed WAL archive ends at such a gap.
+    ///
+    /// @return null if the reservation stays
+    public static @Nullable Decision withdraw(DecisionContext d, ClusterView view) {
+        LeaderState.UnusedNumber unused = d.memory.leader.unusedNumber();
+        HeldLease lease = d.seen.lease();
+        ClusterStatus now = view.status();
+        // A write that outlasts the lease could erase the successor's reservation.
+        if (unused == null
+                || !unused.own().equals(now.reservation())
+                || d.seen.data().newestTimeline() >= unused.own().timeline().value()
+                || lease == null
+                || lease.remainingAt(d.seen.now()).compareTo(LeaseMargins.promotion(d.ttl())) < 0
+                || !d.notYet(Rule.WITHDRAW_TIMELINE)) {
+            return null;
+        }
+        ClusterStatus before =
+                new ClusterStatus(
+                        now.optime(),
+                        now.slots(),
+                        now.retainSlots(),
+                        now.lineage(),
+                        unused.replaced());
+        return d.overwrite(
+                Rule.WITHDRAW_TIMELINE, new DcsEntry.Status(before), unused.own().timeline());
     }
 
     /// Returns the numbers between the standby's timeline and the reserved one.

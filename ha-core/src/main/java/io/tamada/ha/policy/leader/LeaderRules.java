@@ -125,7 +125,9 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                     (request != null && d.me().equals(request.target()))
                             || d.memory.election.wonRequest() != null;
             if (!asked) {
-                return d.release(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, null);
+                return d.first(
+                        () -> Timelines.withdraw(d, view),
+                        () -> d.release(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, null));
             }
         }
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)
@@ -159,11 +161,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     /// After an earlier attempt the server may have a pending promotion request, so `/sync` is not
     /// restored.
     private Decision giveUp(String problem) {
-        Decision restore =
-                d.memory.leader.failedPromotions() == 1
-                        ? StalledPromotion.restoreSyncKey(d, view)
-                        : null;
-        return restore != null ? restore : d.release(Rule.PRE_PROMOTE_FAILED, null, problem);
+        return d.first(
+                () ->
+                        d.memory.leader.failedPromotions() == 1
+                                ? StalledPromotion.restoreSyncKey(d, view)
+                                : null,
+                () -> Timelines.withdraw(d, view),
+                () -> d.release(Rule.PRE_PROMOTE_FAILED, null, problem));
     }
 
     /// Leads a standby cluster by streaming from the remote source.

@@ -16,6 +16,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.RewindState;
+import io.tamada.ha.policy.recovery.StartAttempts;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -83,6 +84,10 @@ public record OutageRules(DecisionContext d, String problem) {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.StartStandby _, var result)
                 && !result.succeeded()) {
             return d.holdFor(RETRY, Rule.START_FAILED, stopped.startFailure());
+        }
+        Decision delay = StartAttempts.delay(d);
+        if (delay != null) {
+            return delay;
         }
         AgentState.startsWithoutDcs(d);
         return d.startStandby(Rule.START_READ_ONLY, Upstream.none(), false);

@@ -57,6 +57,7 @@ public final class Problems {
                         ofStorage(seen),
                         halfRewound ? ofInterruptedRewind(seen) : diverged,
                         ofServer(seen),
+                        StartAttempts.problem(seen, memory.start().attempts()),
                         LostSlots.problem(seen),
                         ApplicationNameConflicts.problem(seen, memory.replication().senders()),
                         ofMissingWal(seen, memory.standby().clonedForWalNanos()))
@@ -101,7 +102,12 @@ public final class Problems {
                                 ? "wait for the agent to reinitialize this member automatically, or run: "
                                         + reinit(seen)
                                 : "reinitialize this member with: " + reinit(seen);
-        return AlarmCode.WAL_MISSING.problem(missing.problem(), remedy);
+        // Another restore of the same backup would lack the same WAL.
+        String archive =
+                missing.archive()
+                        ? "check that restore_command can fetch this WAL"
+                        : "if a WAL archive has it, as after a restore from a backup, set postgresql.recovery_conf.restore_command";
+        return AlarmCode.WAL_MISSING.problem(missing.problem(), archive + "; otherwise " + remedy);
     }
 
     /// Detects data that has diverged from the last leader although the timeline numbers do not

@@ -134,6 +134,10 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     // ---- holding the lease
 
     private Decision leading() {
+        Decision delay = StartAttempts.delay(d);
+        if (delay != null) {
+            return d.first(this::handOver, () -> delay);
+        }
         Duration limit = d.seen.settings().primaryStartTimeout();
         ControlData control = stopped.control();
         Decision handOver = limit.isZero() ? handOver() : null;
@@ -160,7 +164,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
     }
 
-    /// With `primary_start_timeout: 0`, a healthy member takes over immediately.
+    /// With `primary_start_timeout: 0`, or if the server keeps crashing, a healthy member takes
+    /// over immediately.
     private @Nullable Decision handOver() {
         return switch (SuccessionRules.anyNear(d, view, view.status().optime())) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -181,7 +186,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private Decision following() {
 
         MemberName leader = view.leaderName();
-        Decision repair = repair(leader);
+        Decision repair = d.firstIfAny(() -> repair(leader), () -> StartAttempts.delay(d));
         if (repair != null) {
             return repair;
         }

@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout the timeout of a requested start; null for `primary_start_timeout`
 /// @param owed whether the server is down only because of work that the agent has to finish, even
 ///   in maintenance mode
+/// @param attempts null if there are none; they are kept until the server has stayed up
 public record StartState(
         boolean recovering,
         @Nullable Long failedNanos,
         boolean crashRecoveryTried,
         @Nullable Duration timeout,
-        boolean owed) {
+        boolean owed,
+        @Nullable StartAttempts attempts) {
 
-    public static final StartState NONE = new StartState(false, null, false, null, false);
+    public static final StartState NONE = new StartState(false, null, false, null, false, null);
 
     public static void beginCycle(DecisionContext d) {
         StartState s = d.memory.start;
@@ -30,9 +32,10 @@ public record StartState(
             // A running task may have yet to stop the server.
             d.memory.start =
                     d.seen.task() instanceof TaskView.Running
-                            ? new StartState(false, null, false, s.timeout, s.owed)
+                            ? new StartState(false, null, false, s.timeout, s.owed, s.attempts)
                             : NONE;
         }
+        count(d, s.attempts == null || s.attempts.areOver(d.seen) ? null : s.attempts);
     }
 
     public static void taskEnded(DecisionContext d, PostgresTask task, TaskResult result) {
@@ -41,34 +44,70 @@ public record StartState(
         if (isStart(task)) {
             boolean owed = s.owed && result instanceof TaskResult.Failed;
             d.memory.start =
-                    new StartState(!ok, s.failedNanos, s.crashRecoveryTried, s.timeout, owed);
+                    new StartState(
+                            !ok, s.failedNanos, s.crashRecoveryTried, s.timeout, owed, s.attempts);
         } else if (ok && (isCopy(task) || task instanceof PostgresTask.Rewind)) {
             owe(d);
         }
+        if (task instanceof PostgresTask.StartPrimary
+                || task instanceof PostgresTask.StartStandby) {
+            count(d, StartAttempts.oneMore(d.seen, s.attempts));
+        } else if (ok
+                && !(task instanceof PostgresTask.CrashRecovery
+                        || task instanceof PostgresTask.Promote)) {
+            // The server was stopped on purpose, or has other data.
+            count(d, null);
+        }
+    }
+
+    private static void count(DecisionContext d, @Nullable StartAttempts attempts) {
+        StartState s = d.memory.start;
+        d.memory.start =
+                new StartState(
+                        s.recovering,
+                        s.failedNanos,
+                        s.crashRecoveryTried,
+                        s.timeout,
+                        s.owed,
+                        attempts);
     }
 
     public static void owe(DecisionContext d) {
         StartState s = d.memory.start;
         d.memory.start =
-                new StartState(s.recovering, s.failedNanos, s.crashRecoveryTried, s.timeout, true);
+                new StartState(
+                        s.recovering,
+                        s.failedNanos,
+                        s.crashRecoveryTried,
+                        s.timeout,
+                        true,
+                        s.attempts);
     }
 
     public static void requested(DecisionContext d, @Nullable Duration timeout) {
         StartState s = d.memory.start;
         d.memory.start =
-                new StartState(s.recovering, s.failedNanos, s.crashRecoveryTried, timeout, s.owed);
+                new StartState(
+                        s.recovering,
+                        s.failedNanos,
+                        s.crashRecoveryTried,
+                        timeout,
+                        s.owed,
+                        s.attempts);
     }
 
     /// @param delaysRetry false if the lease was released instead
     static void failureHandled(DecisionContext d, boolean delaysRetry) {
         StartState s = d.memory.start;
         Long failed = delaysRetry ? Long.valueOf(d.seen.now()) : s.failedNanos;
-        d.memory.start = new StartState(false, failed, s.crashRecoveryTried, s.timeout, s.owed);
+        d.memory.start =
+                new StartState(false, failed, s.crashRecoveryTried, s.timeout, s.owed, s.attempts);
     }
 
     static void skipsCrashRecovery(DecisionContext d, boolean skips) {
         StartState s = d.memory.start;
-        d.memory.start = new StartState(s.recovering, s.failedNanos, skips, s.timeout, s.owed);
+        d.memory.start =
+                new StartState(s.recovering, s.failedNanos, skips, s.timeout, s.owed, s.attempts);
     }
 
     public static boolean isStart(PostgresTask task) {
