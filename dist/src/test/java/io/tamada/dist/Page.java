@@ -64,6 +64,11 @@ public record Page(String name) {
         return text(heading, "yaml");
     }
 
+    /// The configuration file of another program below a heading.
+    public String ini(String heading) throws IOException {
+        return text(heading, "ini");
+    }
+
     /// Empty when there is none.
     private String text(String heading, String language) throws IOException {
         return blocks().stream()

@@ -24,6 +24,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.bootstrap.TemporaryLogin;
 import io.tamada.pg.config.Configuration;
@@ -65,6 +66,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -110,6 +112,7 @@ public final class PostgresManager implements PostgresControl {
     private final OriginFile origin = new OriginFile();
     private final TargetTimeline target;
     private final Tasks tasks;
+    private final Delivery delivery;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
@@ -167,7 +170,8 @@ public final class PostgresManager implements PostgresControl {
         readBack = new ServerReadBack(time, configuration::editedFiles);
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
-        tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof);
+        delivery = new Delivery(time, configuration::releaseWal);
+        tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof, delivery);
     }
 
     private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
@@ -327,8 +331,13 @@ public final class PostgresManager implements PostgresControl {
                         promotions.isKnown()
                                 ? new HistoryFiles(now.data).newest(promotions.timeline())
                                 : 0);
+        if (look.takeReload()) {
+            health.reloaded();
+            readBack.reloaded();
+        }
         health.update(seen);
         readBack.update(now, seen);
+        delivery.update(now, seen);
         return seen;
     }
 
@@ -397,10 +406,17 @@ public final class PostgresManager implements PostgresControl {
                         memory.taskProblems.current(),
                         checkpoint.problems(),
                         readBack.problems(),
+                        delivery.problems(),
                         configuration.problems(),
                         callbacks.problems(instance.settings))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /// Returns what the periodic checks of the running server have seen, for
+    /// `HostProgram.observations`.
+    public Map<String, Object> observations() {
+        return readBack.observations();
     }
 
     /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic
@@ -555,6 +571,7 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public void close() {
         configuration.close();
+        delivery.close();
         storage.close();
         changes.close();
         checkpoint.close();

@@ -7,6 +7,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -445,5 +446,60 @@ class ConfigurationTrialTest extends ServerFixture {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+    }
+
+    private static List<String> checked(TestServer server) throws InterruptedException {
+        return server.manager
+                .check(server.settings(), ClusterSettings.of(ConfigDocument.of(Map.of())))
+                .rejected();
+    }
+
+    @Test
+    void aRecoveryCommandThatCannotRunStaysOut() throws InterruptedException {
+        TestServer one = running(Map.of());
+        one.section.put(
+                "recovery_conf",
+                Map.of(
+                        "restore_command",
+                        "env A=secret pgbackrst %f %p",
+                        "recovery_end_command",
+                        "tuoch done"));
+        assertThat(checked(one).toString())
+                .contains("restore_command", "recovery_end_command")
+                .doesNotContain("secret");
+        one.succeed(FAST);
+        one.restartAgent();
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        assertThat(alarms(one, "configuration_rejected")).hasSize(2);
+        for (String command : List.of("cp 'archive/%f' %p", "cpy archive/%f %p")) {
+            one.section.put("recovery_conf", Map.of("restore_command", command));
+            change(one, Map.of());
+            assertThat(one.sql("SHOW restore_command")).isEqualTo("cp 'archive/%f' %p");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLibraryThatEndsEverySessionStaysOut() {
+        TestServer one = running(Map.of());
+        change(one, Map.of("local_preload_libraries", "$libdir/auto_explain"));
+        assertThat(alarms(one, "configuration_rejected").toString())
+                .contains("no client could log in");
+        change(one, Map.of("session_preload_libraries", "auto_explain, pg_stat_statements"));
+        assertThat(one.sql("SHOW session_preload_libraries")).contains("auto_explain");
+    }
+
+    @Test
+    void theCheckObjectsToWhatWouldStopCommitsOrArchiving() throws InterruptedException {
+        TestServer one = running(Map.of());
+        one.section.put(
+                "parameters",
+                parameters(
+                        Map.of(
+                                "synchronous_standby_names",
+                                "ANY 1 (node2)",
+                                "archive_command",
+                                "pgbackrst %p")));
+        assertThat(checked(one).toString()).contains("every commit would wait", "archive_command");
     }
 }

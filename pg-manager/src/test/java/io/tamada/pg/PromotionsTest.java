@@ -137,8 +137,10 @@ class PromotionsTest extends ServerFixture {
         promote(next, Timeline.of(2));
         next.sql("CREATE TABLE public.kept ()");
         switchWal(next);
-
-        awaitTable(reader, "kept");
+        // The probes of the new primary deliver the placeholder.
+        next.await(
+                "the table",
+                _ -> reader.sql("SELECT to_regclass('public.kept') IS NULL").equals("f"));
     }
 
     @Test

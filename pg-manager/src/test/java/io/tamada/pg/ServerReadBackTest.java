@@ -3,9 +3,12 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.ServerHealth;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.testkit.Certificates;
 import io.tamada.testkit.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,5 +133,123 @@ class ServerReadBackTest extends ServerFixture {
 
         assertThat(await(server, instance, "parameter_overridden")).contains("wal_keep_segments");
         instance.sql.close();
+    }
+
+    private void awaitAsynchronous(TestServer server, PostgresInstance instance, String... scopes) {
+        server.await(
+                "asynchronous commit for " + List.of(scopes),
+                seen -> {
+                    time.advance(Duration.ofMinutes(1));
+                    readBack.update(instance, seen);
+                    return List.of(scopes)
+                            .equals(readBack.observations().get("asynchronous_commit"));
+                });
+    }
+
+    private static void set(TestServer server, String assignment) {
+        server.sql("ALTER SYSTEM SET " + assignment);
+        server.sql("SELECT pg_reload_conf()");
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "18"})
+    void whatHoldsWalOrCommitsIsReported(String major) throws Exception {
+        TestServer server = server("one", UnpackedServer.settings(major));
+        server.section.put("parameters", parameters(Map.of("archive_mode", "on", "fsync", false)));
+        server.restartAgent();
+        server.bootstrap();
+        PostgresInstance instance = server.site();
+        set(server, "archive_command = 'false'");
+        server.sql("SELECT pg_create_physical_replication_slot('forgotten', true)");
+        for (int i = 0; i < 66; i++) {
+            server.sql("SELECT txid_current(), pg_switch_wal()");
+        }
+        assertThat(await(server, instance, "archiving_failed", "slot_retains_wal"))
+                .contains("fails at 0000", "forgotten");
+        awaitAsynchronous(server, instance);
+        set(server, "archive_command = 'true'");
+        server.sql("SELECT pg_drop_replication_slot('forgotten')");
+        server.sql("ALTER ROLE repl SET synchronous_commit = off");
+        set(server, "synchronous_standby_names = 'node2'");
+        assertThat(await(server, instance, "commits_blocked")).contains("node2");
+        // Commits wait only after the checkpointer has seen the setting.
+        server.sql("CHECKPOINT");
+        Thread commit = Thread.ofVirtual().start(() -> server.sql("CREATE TABLE public.t ()"));
+        if (!major.equals("9.6")) {
+            await(server, instance, "commits_blocked", "commits_waiting");
+        }
+        awaitAsynchronous(server, instance, "a role");
+        set(server, "synchronous_standby_names = ''");
+        commit.join();
+        await(server, instance);
+        instance.sql.close();
+    }
+
+    @Test
+    @Tag("full")
+    void aCertificateIsReportedUntilItsSuccessorIsServed() throws Exception {
+        Certificates authority =
+                Certificates.authority(Files.createDirectory(folder.resolve("tls")));
+        Path pem = Files.copy(authority.signExpired("old").both(), folder.resolve("server.pem"));
+        Files.setPosixFilePermissions(pem, AtomicFile.OWNER_ONLY);
+        TestServer server =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "ssl",
+                                                "on",
+                                                "ssl_cert_file",
+                                                pem.toString(),
+                                                "ssl_key_file",
+                                                pem.toString()))));
+        server.bootstrap();
+        Files.writeString(pem, Files.readString(authority.sign("new", "127.0.0.1").both()));
+        server.await(
+                "the alarm",
+                _ -> server.manager.problems().toString().contains("PostgreSQL presents expired"));
+        server.sql("SELECT pg_reload_conf()");
+        server.await("its end", _ -> server.manager.problems().isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aStreamThatCouldNotBeOpenedAgainIsReported() {
+        TestServer primary = server("one");
+        TestServer standby = server("two");
+        primary.bootstrap(standby);
+        primary.sql("ALTER ROLE repl PASSWORD 'another'");
+        PostgresInstance instance = standby.site();
+        assertThat(await(standby, instance, "replication_login_refused")).contains("28P01");
+        instance.sql.close();
+    }
+
+    @Test
+    void aCheckThatCannotRunIsNotTakenForAGoodResult() {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
+        PostgresInstance instance = server.site();
+        assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
+        assertThat(readBack.observations().toString())
+                .contains("archiving_failed")
+                .doesNotContain("slot_retains_wal");
+        instance.sql.close();
+    }
+
+    @Test
+    void aReloadBringsTheNextLoginForward() throws IOException {
+        TestServer server = server("one");
+        server.bootstrap();
+        server.manager.close();
+        server.manager = new PostgresManager(server.settings(), time);
+        var _ = server.primary();
+        Files.writeString(server.site().files.hba(), "host all all all reject\n");
+        server.sql("SELECT pg_reload_conf()");
+        time.advance(Duration.ofSeconds(3));
+        server.awaitConnections(ServerHealth.Cause.LOGIN_REFUSED);
     }
 }

@@ -84,6 +84,12 @@ final class Procedure {
         return run(command, machines);
     }
 
+    /// Runs only the last command, to clean up after a failure.
+    void runLast(String part, Member machine) throws IOException, InterruptedException {
+        left.retainAll(List.of(left.getLast()));
+        runNext(part, machine);
+    }
+
     /// Runs the next command on these machines, one after the other.
     ///
     /// @return what it said on the last of them
@@ -126,6 +132,11 @@ final class Procedure {
     /// The settings that the page has there, for a machine.
     String settings(Member machine) throws IOException {
         return here(page.settings(heading), machine);
+    }
+
+    /// The configuration file of another program that the page has there, for a machine.
+    String ini(Member machine) throws IOException {
+        return here(page.ini(heading), machine);
     }
 
     /// Begins to run all its commands as one script, which goes on until it is ended.

@@ -15,7 +15,12 @@ import java.util.TreeMap;
 /// @param problems messages about values that were already changed or ignored
 /// @param unusable the cluster-wide parameters that have their default because their value, given
 ///   here, is invalid
-record Candidate(ServerConfig config, List<String> problems, Map<String, String> unusable) {
+/// @param commands the recovery settings that a [CommandTrial] tries
+record Candidate(
+        ServerConfig config,
+        List<String> problems,
+        Map<String, String> unusable,
+        Map<String, String> commands) {
 
     static Candidate of(
             ServerSettings settings, ClusterSettings cluster, PgVersion version, MemberRole role) {
@@ -36,7 +41,10 @@ record Candidate(ServerConfig config, List<String> problems, Map<String, String>
                     }
                 });
         return new Candidate(
-                ServerConfig.of(parameters, settings, role), parameters.problems(), unusable);
+                ServerConfig.of(parameters, settings, role),
+                parameters.problems(),
+                unusable,
+                RecoverySettings.commands(settings, cluster));
     }
 
     private static boolean isOtherNumber(String one, String other) {

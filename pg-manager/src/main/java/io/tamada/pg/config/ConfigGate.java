@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -47,6 +48,22 @@ final class ConfigGate {
         }
         ServerConfig config = lastGood.install(instance, verdict.accepted());
         return new Choice(config, verdict.wanted(), verdict.wanted().changesFrom(config));
+    }
+
+    /// Returns a standby's settings without the commands that have failed their trial.
+    RecoverySettings usable(RecoverySettings wanted) {
+        Verdict verdict = trials.verdict(MemberRole.REPLICA);
+        RecoverySettings result = wanted;
+        for (CommandTrial.Refusal refusal :
+                verdict == null ? List.<CommandTrial.Refusal>of() : verdict.refusedCommands()) {
+            if (refusal.command().equals(wanted.parameters().get(refusal.name()))) {
+                result =
+                        refusal.instead().isEmpty()
+                                ? result.without(refusal.name())
+                                : result.with(refusal.name(), refusal.instead());
+            }
+        }
+        return result;
     }
 
     List<Problem> problems(MemberRole role) {
@@ -83,7 +100,10 @@ final class ConfigGate {
 
     private static List<String> rejections(Collection<Verdict> verdicts) {
         return verdicts.stream()
-                .flatMap(v -> v.rejections().stream())
+                .flatMap(v ->
+                        Stream.concat(
+                                v.rejections().stream(),
+                                v.refusedCommands().stream().map(CommandTrial.Refusal::rejection)))
                 .map(Culprits.Rejection::text)
                 .distinct()
                 .toList();
@@ -156,8 +176,42 @@ final class ConfigGate {
             case TrialOutcome.Failed(String reason) ->
                     warnings.add("the present configuration fails a trial start too: " + reason);
         }
+        rejected.addAll(harmful(instance, cluster, own.accepted()));
+        ServerConfig present =
+                Optional.ofNullable(trials.verdict(role)).map(Verdict::accepted).orElse(null);
+        if (present != null) {
+            known.addAll(harmful(instance, cluster, present));
+        }
         known.retainAll(rejected);
         return new ConfigurationCheck(rejected, known, warnings, restart(instance, own.accepted()));
+    }
+
+    /// Returns the mistakes that a member installs all the same, because the previous value might
+    /// weaken durability or archiving.
+    private static List<String> harmful(
+            PostgresInstance instance, ClusterSettings cluster, ServerConfig config)
+            throws InterruptedException {
+        List<String> found = new ArrayList<>();
+        if (CommandTrial.lacksProgram(
+                instance, config.parameters().getOrDefault("archive_command", ""))) {
+            found.add(
+                    "postgresql.parameters.archive_command: its program was not found on this host");
+        }
+        String names = config.parameters().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, "");
+        try {
+            if (!names.isBlank()
+                    && !cluster.replication().isSynchronous()
+                    && instance.sql.call(RequiredStandbys.parse(names)::blockCommits)) {
+                found.add(
+                        ServerConfig.paths(SyncSetting.NAME)
+                                + ": every commit would wait, because too few standbys of '"
+                                + names
+                                + "' are connected");
+            }
+        } catch (SQLException e) {
+            // Only a running primary can tell.
+        }
+        return found;
     }
 
     private PendingRestart restart(PostgresInstance instance, ServerConfig config)

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class ConfigTrial {
     private final @Nullable ServerConfig lastGood;
     private final Supplier<List<String>> members;
     private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
+    private final Map<ServerConfig, Optional<String>> logins = new HashMap<>();
 
     /// @param lastGood null if there is nothing to keep instead of a change
     /// @param members returns the hosts of the other members
@@ -44,6 +46,10 @@ final class ConfigTrial {
         List<String> corrections = new ArrayList<>(candidate.problems());
         ServerConfig valid = withValidValues(candidate, corrections);
         ServerConfig good = lastGood;
+        List<CommandTrial.Refusal> commands =
+                instance.settings.trialStart
+                        ? CommandTrial.refusals(instance, candidate.commands())
+                        : List.of();
         if (good == null || !instance.settings.trialStart) {
             return new Verdict(
                     valid,
@@ -54,7 +60,8 @@ final class ConfigTrial {
                     new TrialOutcome.NotRun(
                             good == null
                                     ? "the server has not run yet"
-                                    : "postgresql.trial_start is off"));
+                                    : "postgresql.trial_start is off"),
+                    commands);
         }
         List<Culprits.Rejection> rejections =
                 Culprits.among(
@@ -76,7 +83,7 @@ final class ConfigTrial {
                 lockOuts(accepted, good).partial().stream()
                         .map(text -> "postgresql.pg_hba: " + text)
                         .toList();
-        return new Verdict(valid, accepted, corrections, rejections, warnings, outcome);
+        return new Verdict(valid, accepted, corrections, rejections, warnings, outcome, commands);
     }
 
     /// An invalid value is replaced by the last good one, if there is one.
@@ -108,7 +115,18 @@ final class ConfigTrial {
             return "PostgreSQL rejects it: " + failed.reason();
         }
         String violation = HostLimits.violation(instance, config, config.changesFrom(good));
+        if (violation == null
+                && !Collections.disjoint(config.changesFrom(good), LoginTrial.NAMES)) {
+            violation = loginFailure(config).orElse(null);
+        }
         return violation != null ? violation : lockOuts(config, good).total();
+    }
+
+    private Optional<String> loginFailure(ServerConfig config) throws InterruptedException {
+        if (!logins.containsKey(config)) {
+            logins.put(config, Optional.ofNullable(LoginTrial.failure(instance, config)));
+        }
+        return logins.getOrDefault(config, Optional.empty());
     }
 
     private LockOuts lockOuts(ServerConfig config, ServerConfig good) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRole;
@@ -45,6 +46,7 @@ final class ConfigWriter {
     private volatile List<Problem> logged = List.of();
 
     private volatile @Nullable Plan written;
+    private volatile boolean keepsWal;
 
     private volatile InstalledFiles installed = InstalledFiles.NONE;
 
@@ -68,6 +70,11 @@ final class ConfigWriter {
         return written;
     }
 
+    /// Whether the last plan keeps all WAL for the archive.
+    boolean keepsWal() {
+        return keepsWal;
+    }
+
     List<Path> editedFiles() {
         return installed.edited();
     }
@@ -86,8 +93,14 @@ final class ConfigWriter {
             throws InterruptedException {
         ClusterSettings cluster = memory.ordered.cluster();
         ConfigGate.Choice choice = gate.choose(instance, cluster, role);
+        // A standby removes old segments whether or not they are archived.
+        keepsWal = standby && new Backlog(instance).needsWal();
+        ServerConfig config =
+                keepsWal
+                        ? choice.config().with(Backlog.retention(instance.version()))
+                        : choice.config();
         Parameters parameters =
-                new Parameters(choice.config().parameters(), PendingRestart.NONE, List.of())
+                new Parameters(config.parameters(), PendingRestart.NONE, List.of())
                         .under(
                                 new Parameters.Circumstances(
                                         instance.version(),
@@ -134,12 +147,13 @@ final class ConfigWriter {
             throws InterruptedException {
         return TargetTimeline.asStarted(
                 instance,
-                RecoverySettings.standby(
-                        instance.settings,
-                        memory.ordered.cluster(),
-                        instance.version(),
-                        upstream,
-                        leading));
+                gate.usable(
+                        RecoverySettings.standby(
+                                instance.settings,
+                                memory.ordered.cluster(),
+                                instance.version(),
+                                upstream,
+                                leading)));
     }
 
     void writeAll(PostgresInstance instance, Plan plan, @Nullable RecoverySettings recovery)

@@ -103,7 +103,7 @@ public final class Configuration implements AutoCloseable {
             }
             RecoverySettings targeted =
                     standby && recovery != null && control != null
-                            ? target.forStart(instance, recovery, control.control())
+                            ? target.forStart(instance, gate.usable(recovery), control.control())
                             : recovery;
             instance.files.writeRecoveryMarks(targeted, standby, version);
             if (recovery == null) {
@@ -176,6 +176,11 @@ public final class Configuration implements AutoCloseable {
             throws InterruptedException {
         awaitTrial();
         TaskResult first = start.attempt();
+        if (first instanceof TaskResult.Failed
+                && RecoverySettings.readsArchive(instance.settings, memory.ordered.cluster())) {
+            // The program of restore_command may have been removed since its trial.
+            gate.trials.repeat();
+        }
         StartRecord.Fallback suspected = proposal(instance, first);
         if (suspected == null) {
             return first;
@@ -263,6 +268,14 @@ public final class Configuration implements AutoCloseable {
     /// @param hosts returns the hosts of the members, whose replication must not be locked out
     public void useMembers(Supplier<List<String>> hosts) {
         gate.trials.useMembers(hosts);
+    }
+
+    /// Restores the configured WAL retention when no more WAL waits for the archive.
+    public void releaseWal() {
+        if (writer.keepsWal()) {
+            memory.files.requestRewrite();
+            changes.notifyListeners();
+        }
     }
 
     /// Has the server reload its files, and tries them again.

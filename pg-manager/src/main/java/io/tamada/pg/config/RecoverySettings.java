@@ -121,6 +121,25 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return new RecoverySettings(changed, passfile);
     }
 
+    /// Returns a copy without a parameter.
+    RecoverySettings without(String name) {
+        Map<String, String> changed = new TreeMap<>(parameters);
+        changed.remove(name);
+        return new RecoverySettings(changed, passfile);
+    }
+
+    /// Returns the commands of a standby that a [CommandTrial] tries.
+    static Map<String, String> commands(ServerSettings settings, ClusterSettings cluster) {
+        Map<String, String> all = new TreeMap<>(settings.recoveryConf);
+        all.putAll(Objects.requireNonNullElse(settings.parameters.base(), Map.of()));
+        StandbyCluster remote = cluster.standbyCluster();
+        if (remote != null) {
+            putIfPresent(all, "restore_command", remote.restoreCommand());
+        }
+        all.keySet().retainAll(CommandTrial.NAMES);
+        return all;
+    }
+
     /// Whether a standby gets a `restore_command`.
     public static boolean readsArchive(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> generic =

@@ -110,8 +110,15 @@ public record ServerConfig(
     static String paths(Collection<String> settings) {
         return settings.stream()
                 .sorted()
-                .map(name -> (isParameter(name) ? "postgresql.parameters." : "postgresql.") + name)
+                .map(name -> section(name) + name)
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String section(String setting) {
+        if (CommandTrial.NAMES.contains(setting)) {
+            return "postgresql.recovery_conf.";
+        }
+        return isParameter(setting) ? "postgresql.parameters." : "postgresql.";
     }
 
     /// The values may contain passwords.

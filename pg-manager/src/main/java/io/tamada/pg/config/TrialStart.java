@@ -299,7 +299,7 @@ final class TrialStart {
     }
 
     /// Links are removed, not followed.
-    private static void delete(@Nullable Path directory) {
+    static void delete(@Nullable Path directory) {
         if (directory == null) {
             return;
         }

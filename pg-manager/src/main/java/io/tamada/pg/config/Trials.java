@@ -221,7 +221,8 @@ final class Trials implements AutoCloseable {
                                             candidate.problems(),
                                             List.of(),
                                             List.of(),
-                                            new TrialOutcome.NotRun(e.toString()))));
+                                            new TrialOutcome.NotRun(e.toString()),
+                                            List.of())));
             return verdicts;
         }
     }
@@ -248,8 +249,10 @@ final class Trials implements AutoCloseable {
         return !same;
     }
 
-    private static List<ServerConfig> accepted(Map<MemberRole, Verdict> verdicts) {
-        return verdicts.values().stream().map(Verdict::accepted).toList();
+    private static List<List<Object>> accepted(Map<MemberRole, Verdict> verdicts) {
+        return verdicts.values().stream()
+                .map(verdict -> List.of(verdict.accepted(), verdict.refusedCommands()))
+                .toList();
     }
 
     private synchronized void ended() {

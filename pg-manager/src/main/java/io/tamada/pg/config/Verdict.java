@@ -16,11 +16,14 @@ record Verdict(
         List<String> corrections,
         List<Culprits.Rejection> rejections,
         List<String> warnings,
-        TrialOutcome outcome) {
+        TrialOutcome outcome,
+        List<CommandTrial.Refusal> refusedCommands) {
 
     /// Whether another trial could not change anything, unless the host changes.
     boolean isFinal() {
-        return rejections.isEmpty() && outcome instanceof TrialOutcome.Passed;
+        return rejections.isEmpty()
+                && refusedCommands.isEmpty()
+                && outcome instanceof TrialOutcome.Passed;
     }
 
     Set<String> rejected() {

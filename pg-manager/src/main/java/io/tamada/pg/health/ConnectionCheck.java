@@ -31,6 +31,7 @@ final class ConnectionCheck {
     private final Changes changes;
     private @Nullable OsProcess postmaster;
     private boolean running;
+    private boolean reloaded;
     private long attemptNanos;
     private @Nullable Finding finding;
 
@@ -68,6 +69,11 @@ final class ConnectionCheck {
         lastFailure = null;
     }
 
+    /// Brings the next attempt forward, because a reload can stop logins.
+    synchronized void reloaded() {
+        reloaded = true;
+    }
+
     /// Starts an attempt if one is due: five times per `primary_start_timeout`, and more often when
     /// a failure is suspected.
     synchronized void check(
@@ -86,12 +92,13 @@ final class ConnectionCheck {
                         ? cluster.timings().ttl()
                         : cluster.primaryStartTimeout();
         long interval =
-                suspected || lastFailure != null
+                suspected || reloaded || lastFailure != null
                         ? RETRY_DELAY.toNanos()
                         : Math.clamp(
                                 limit.toNanos() / 5, RETRY_DELAY.toNanos(), INTERVAL_MAX.toNanos());
         if (!running && now - attemptNanos >= interval) {
             running = true;
+            reloaded = false;
             attemptNanos = now;
             Thread.ofVirtual().name("connection-check").start(() -> attempt(instance, server, now));
         }

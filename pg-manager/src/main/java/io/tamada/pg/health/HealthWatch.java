@@ -56,6 +56,10 @@ public final class HealthWatch {
                         before.replayDelayed());
     }
 
+    public void reloaded() {
+        connections.reloaded();
+    }
+
     public void taskEnds() {
         task = null;
     }

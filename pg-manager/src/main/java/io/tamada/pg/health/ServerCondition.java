@@ -1,7 +1,10 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.MemberName;
+import io.tamada.pg.config.RequiredStandbys;
 import io.tamada.pg.config.RunningParameters;
+import io.tamada.pg.sql.OldNames;
 import io.tamada.pg.sql.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -11,8 +14,8 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The ways in which a running server can differ from its configuration without any order failing.
-/// Each query returns one sentence per difference.
+/// The ways in which a running server can differ from its configuration, or fail at its job,
+/// without any order failing. Each query returns one sentence per difference.
 enum ServerCondition {
 
     /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
@@ -120,6 +123,88 @@ enum ServerCondition {
         }
     },
 
+    /// The statistics miss a command that hangs or is not found, so a queue that stands still
+    /// counts too.
+    ARCHIVING(
+            AlarmCode.warning("archiving_failed"),
+            "correct archive_command or repair the archive; the PostgreSQL log has the error. Until then WAL accumulates, and backups lack the latest commits") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT 'WAL archiving ' || CASE WHEN failing THEN 'fails at ' || last_failed_wal
+                                                    ELSE 'makes no progress at ' || left(next, -6) END
+                      FROM pg_stat_archiver,
+                           LATERAL (SELECT min(f) AS next, bool_or(f = last_failed_wal || '.ready') AS failing
+                                      FROM pg_ls_dir('%1$s') f WHERE right(f, 6) = '.ready') queue
+                     WHERE (current_setting('archive_mode') = 'always'
+                            OR current_setting('archive_mode') = 'on' AND NOT pg_is_in_recovery())
+                       AND next IS NOT NULL
+                       AND (failing OR greatest(last_archived_time, (pg_stat_file('%1$s/' || next, true)).modification)
+                                       < now() - interval '1 minute')\
+                    """
+                            .formatted(
+                                    (version >= 100_000 ? "pg_wal" : "pg_xlog")
+                                            + "/archive_status"));
+        }
+    },
+
+    /// Covers every slot, whoever manages it. WAL up to `max_wal_size` is on the disk anyway.
+    SLOTS(
+            AlarmCode.SLOT_RETAINS_WAL,
+            "let its consumer catch up, or remove the slot; max_slot_wal_keep_size sets a limit") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    OldNames.in(
+                            version,
+                            """
+                            SELECT 'replication slot ' || slot_name || ' retains more than ' || pg_size_pretty(bytes) || ' of WAL'
+                              FROM pg_replication_slots,
+                                   greatest(pg_size_bytes('1GB'), pg_size_bytes(current_setting('max_wal_size'))) bytes
+                             WHERE CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END
+                                   - restart_lsn > bytes
+                             ORDER BY 1\
+                            """));
+        }
+    },
+
+    /// The placeholder of strict mode is left to the verdict, which knows the members.
+    SYNCHRONOUS_STANDBYS(
+            AlarmCode.COMMITS_BLOCKED,
+            "start these standbys, or correct synchronous_standby_names") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            String names = String.valueOf(Sql.one(server, "SHOW synchronous_standby_names"));
+            return !names.contains(MemberName.RESERVED)
+                            && RequiredStandbys.parse(names).blockCommits(server)
+                    ? List.of(
+                            "commits are blocked, because too few standbys of '"
+                                    + names
+                                    + "' are connected")
+                    : List.of();
+        }
+    },
+
+    /// The sentence names one commit, so it lasts only while that commit waits. PostgreSQL 9.6 does
+    /// not show this wait.
+    COMMITS(
+            AlarmCode.critical("commits_waiting"),
+            "check the disk, the network and the WAL replay of the synchronous standbys") {
+        @Override
+        List<String> differences(Connection server, int version, Path conf) throws SQLException {
+            return sentences(
+                    server,
+                    """
+                    SELECT concat('a commit of process ', pid, ' waits for a synchronous standby; its statement began at ', query_start)
+                      FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '2 seconds'
+                     ORDER BY query_start, pid LIMIT 1\
+                    """);
+        }
+    },
+
     /// A failover slot gives its consumer no change until every listed slot has confirmed it.
     DECODING(
             AlarmCode.critical("logical_decoding_blocked"),
@@ -156,7 +241,7 @@ enum ServerCondition {
     abstract List<String> differences(Connection server, int version, Path conf)
             throws SQLException;
 
-    private static List<String> sentences(Connection server, String query) throws SQLException {
+    static List<String> sentences(Connection server, String query) throws SQLException {
         List<String> found = new ArrayList<>();
         try (Statement statement = server.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {

@@ -15,6 +15,7 @@ public final class ServerProcesses {
 
     private static final Pattern STARTUP = Pattern.compile(": startup( |$)");
     private static final Pattern CHECKPOINTER = Pattern.compile(": checkpointer( |$)");
+    private static final Pattern ARCHIVER = Pattern.compile(": archiver( |$)");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender ");
 
     /// Matches the word after the client address in a backend's title.
@@ -29,6 +30,10 @@ public final class ServerProcesses {
 
     public static List<OsProcess> checkpointer(PostgresInstance instance) {
         return withDescendants(matching(instance, CHECKPOINTER));
+    }
+
+    public static List<OsProcess> archiver(PostgresInstance instance) {
+        return matching(instance, ARCHIVER);
     }
 
     public static List<OsProcess> senders(PostgresInstance instance) {

@@ -1,31 +1,37 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks in the background that the running server is in no [ServerCondition], and that its files
-/// are as the agent wrote them. Only an operator can end a difference, so there is no order to
-/// give.
+/// Checks in the background that the running server is in no [ServerCondition], that its
+/// certificates and its replication login are valid, and that its files are as the agent wrote
+/// them. Only an operator can end a difference, so there is no order to give.
 public final class ServerReadBack {
 
-    private static final System.Logger LOG = System.getLogger(ServerReadBack.class.getName());
+    private static final AlarmCode UNCHECKED = AlarmCode.warning("check_failed");
 
     private static final AlarmCode EDITED = AlarmCode.warning("configuration_file_edited");
 
@@ -40,15 +46,25 @@ public final class ServerReadBack {
     /// What a check applies to. The instance is replaced whenever a configuration is applied.
     private record Subject(PostgresInstance instance, Instant started, boolean primary) {}
 
+    private interface Check {
+        void run() throws SQLException, IOException, GeneralSecurityException;
+    }
+
     private final TimeSource time;
     private final Map<ServerCondition, Reconciler> conditions =
             new EnumMap<>(ServerCondition.class);
     private final Supplier<List<Path>> editedFiles;
     private final Reconciler edits;
+    private final Reconciler logins;
+    private final Reconciler failures;
+    private final ReplicationLogin login = new ReplicationLogin();
+    private final CertificateExpiry certificates = new CertificateExpiry();
     private @Nullable Subject subject;
     private Deadline due;
     private boolean checking;
-    private int failures;
+    private List<String> observed = List.of();
+    private volatile List<String> asynchronous = List.of();
+    private volatile List<Problem> expiring = List.of();
 
     public ServerReadBack(TimeSource time, Supplier<List<Path>> editedFiles) {
         this.editedFiles = editedFiles;
@@ -58,6 +74,19 @@ public final class ServerReadBack {
                         EDITED,
                         GRACE,
                         "put the change into the cluster's configuration, then run tamadactl reload to write the file again");
+        logins =
+                new Reconciler(
+                        time,
+                        ReplicationLogin.REFUSED,
+                        GRACE,
+                        "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted");
+        // One failure is expected when the server stops or is busy during a check.
+        failures =
+                new Reconciler(
+                        time,
+                        UNCHECKED,
+                        INTERVAL.multipliedBy(3),
+                        "see the PostgreSQL log; until then the absence of these alarms means nothing");
         this.time = time;
         due = Deadline.after(time, INTERVAL);
         for (ServerCondition condition : ServerCondition.values()) {
@@ -72,6 +101,8 @@ public final class ServerReadBack {
         if (server == null) {
             if (!(seen instanceof LocalPostgres.Unresponsive)) {
                 subject = null;
+                observed = List.of();
+                expiring = List.of();
                 all().forEach(condition -> condition.retainOnly(List.of()));
             }
             return;
@@ -86,13 +117,40 @@ public final class ServerReadBack {
         if (!checking && due.hasPassed()) {
             checking = true;
             due = Deadline.after(time, INTERVAL);
-            Thread.ofVirtual().name("server-read-back").start(() -> check(now, server.version()));
+            Upstream upstream =
+                    seen instanceof LocalPostgres.Standby standby && standby.isStreaming()
+                            ? standby.upstream()
+                            : null;
+            Thread.ofVirtual()
+                    .name("server-read-back")
+                    .start(() -> check(now, server.version(), upstream));
         }
     }
 
-    private void check(Subject checked, int version) {
+    /// Has the next probes check again, because the server has loaded its files.
+    public synchronized void reloaded() {
+        due = due.within(SHORT_INTERVAL);
+    }
+
+    private void check(Subject checked, int version, @Nullable Upstream upstream) {
         PostgresInstance instance = checked.instance();
-        String error = "";
+        Map<String, Check> checks = new LinkedHashMap<>();
+        checks.put(
+                "synchronous_commit",
+                () -> asynchronous = instance.sql.call(CommitDurability::exceptions));
+        conditions.forEach((condition, found) ->
+                checks.put(
+                        condition.code.id(),
+                        () ->
+                                record(
+                                        checked,
+                                        found,
+                                        instance.sql.call(server ->
+                                                condition.differences(
+                                                        server, version, instance.files.conf())))));
+        checks.put(
+                "certificate_expired", () -> expiring = certificates.check(instance, time.wall()));
+        Map<String, String> errors = new LinkedHashMap<>();
         try {
             record(
                     checked,
@@ -102,19 +160,18 @@ public final class ServerReadBack {
                                     file
                                             + " differs from what the agent wrote, and the change will be lost")
                             .toList());
-            for (ServerCondition condition : ServerCondition.values()) {
+            checks.forEach((name, check) -> {
                 try {
-                    record(
-                            checked,
-                            Objects.requireNonNull(conditions.get(condition)),
-                            instance.sql.call(server ->
-                                    condition.differences(server, version, instance.files.conf())));
+                    check.run();
                 } catch (SQLException e) {
-                    error = Sql.problem(e);
+                    errors.put(name, Sql.problem(e));
+                } catch (IOException | GeneralSecurityException e) {
+                    errors.put(name, Errors.text(e));
                 }
-            }
+            });
+            record(checked, logins, login.refusals(instance, upstream));
         } finally {
-            ended(error);
+            ended(checked, checks.keySet(), errors);
         }
     }
 
@@ -126,23 +183,38 @@ public final class ServerReadBack {
         }
     }
 
-    private synchronized void ended(String error) {
+    private synchronized void ended(
+            Subject checked, Set<String> checks, Map<String, String> errors) {
         checking = false;
-        failures = error.isEmpty() ? 0 : failures + 1;
-        // One failure is expected when the server stops during a check.
-        if (failures == 2) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "Could not check the configuration of the running server: {0}",
-                    error);
+        if (checked.equals(subject)) {
+            observed = checks.stream().filter(name -> !errors.containsKey(name)).toList();
+            boolean _ =
+                    failures.observed(
+                            "checks",
+                            errors.isEmpty()
+                                    ? null
+                                    : "could not check the server for "
+                                            + String.join(", ", errors.keySet())
+                                            + ": "
+                                            + errors.values().iterator().next());
         }
     }
 
+    /// Returns the checks that completed last time, and for what `synchronous_commit` is weakened.
+    public synchronized Map<String, Object> observations() {
+        return observed.isEmpty()
+                ? Map.of()
+                : new TreeMap<>(Map.of("checked", observed, "asynchronous_commit", asynchronous));
+    }
+
     public List<Problem> problems() {
-        return all().flatMap(condition -> condition.problems().stream()).toList();
+        return Stream.concat(
+                        all().flatMap(condition -> condition.problems().stream()),
+                        expiring.stream())
+                .toList();
     }
 
     private Stream<Reconciler> all() {
-        return Stream.concat(conditions.values().stream(), Stream.of(edits));
+        return Stream.concat(conditions.values().stream(), Stream.of(edits, logins, failures));
     }
 }

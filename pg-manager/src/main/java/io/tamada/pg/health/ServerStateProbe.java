@@ -47,6 +47,8 @@ public final class ServerStateProbe {
     private @Nullable KnownTimeline standbyTimeline;
     private @Nullable TimelineHistory history;
     private @Nullable KnownTimeline historyOf;
+    private String loadedAt = "";
+    private boolean reloaded;
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -96,6 +98,13 @@ public final class ServerStateProbe {
             case "starting", "standby" -> starting(instance, within);
             default -> asked(instance, within);
         };
+    }
+
+    /// Whether the server has loaded its files since the last call, whoever told it to.
+    public boolean takeReload() {
+        boolean was = reloaded;
+        reloaded = false;
+        return was;
     }
 
     /// Checks that a server in recovery receives WAL.
@@ -204,6 +213,8 @@ public final class ServerStateProbe {
                 } else {
                     memory.role.mayAcceptWrites();
                 }
+                reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
+                loadedAt = facts.loadedAt();
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }

@@ -49,6 +49,7 @@ public final class SqlProbe {
             boolean standby,
             SystemId systemId,
             Instant startedAt,
+            String loadedAt,
             int timeline,
             int controlTimeline,
             @Nullable Lsn position,
@@ -122,6 +123,7 @@ public final class SqlProbe {
                 r.getBoolean("standby"),
                 new SystemId(text(r, "system_id")),
                 r.getObject("started", OffsetDateTime.class).toInstant(),
+                text(r, "loaded"),
                 r.getInt("timeline"),
                 r.getInt("control_timeline"),
                 lsn(r, "position"),
@@ -207,7 +209,7 @@ public final class SqlProbe {
                         : "true";
         String archive = version >= 120_000 ? "current_setting('restore_command') <> ''" : "false";
         return """
-        SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started,
+        SELECT r.standby, s.system_identifier::text AS system_id, pg_postmaster_start_time() AS started, pg_conf_load_time()::text AS loaded,
             CASE WHEN r.standby THEN 0 ELSE
                 ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int END AS timeline,
             c.timeline_id AS control_timeline,

@@ -1,9 +1,9 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
-import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Runs crash recovery in single-user mode, so that no client can connect.
 public final class CrashRecovery {
@@ -41,11 +40,11 @@ public final class CrashRecovery {
         if (left != null) {
             return new TaskResult.Failed(left, true);
         }
-        new ArchiveCommands(instance).archiveReady();
+
         new LockFiles(instance).releaseData();
         try {
             instance.data.closeToOthers();
-            emptyArchiveStatus(instance);
+
             instance.files.writeRecoveryMarks(null, false, instance.version());
             List<String> argv =
                     new ArrayList<>(
@@ -55,6 +54,9 @@ public final class CrashRecovery {
                                     "-D",
                                     instance.data.root().toString()));
             argv.addAll(lastOptions(instance));
+            // A rewind needs the old WAL, and the archive gets its share later.
+            Backlog.retention(instance.version())
+                    .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));
             CommandResult result =
@@ -69,20 +71,6 @@ public final class CrashRecovery {
                             result.problem("crash recovery in single-user mode"), false);
         } catch (IOException e) {
             return new TaskResult.Failed("could not prepare crash recovery: " + e, true);
-        }
-    }
-
-    private static void emptyArchiveStatus(PostgresInstance instance) throws IOException {
-        Path status = instance.data.walDirectory().resolve("archive_status");
-        if (Files.isDirectory(status)) {
-            try (Stream<Path> files = Files.list(status)) {
-                // PostgreSQL archives WAL segments again, but not history files.
-                for (Path file : files.toList()) {
-                    if (!file.toString().endsWith(".history.ready")) {
-                        Files.delete(file);
-                    }
-                }
-            }
         }
     }
 

@@ -7,12 +7,13 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.pg.archive.ArchiveCommands;
+import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.SessionOptions;
-import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.ServerRuntimeState;
@@ -59,8 +60,10 @@ public final class Rewind {
 
     private final ServerRuntimeState memory;
     private final ServerStop stop;
+    private final Delivery delivery;
 
-    public Rewind(ServerRuntimeState memory, ServerStop stop) {
+    public Rewind(ServerRuntimeState memory, ServerStop stop, Delivery delivery) {
+        this.delivery = delivery;
         this.memory = memory;
         this.stop = stop;
     }
@@ -101,7 +104,10 @@ public final class Rewind {
             return stopped;
         }
         ArchiveCommands archive = new ArchiveCommands(instance);
-        archive.archiveReady();
+        String unarchived = delivery.rescue(instance, true);
+        if (unarchived != null) {
+            return new TaskResult.Failed(unarchived, true);
+        }
         LostTransactionReport.Report lost;
         try {
             lost = LostTransactionReport.save(instance, address, true);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Promotes a standby to primary on a new timeline.
 final class Promotion {
 
+    private static final String LEASE_LOST = "lost the leader lease: not promoted";
     private static final Duration POLL = Duration.ofMillis(5);
 
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(2);
@@ -111,19 +112,19 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
     private TaskResult.@Nullable Failed order(PostgresInstance instance, HeldLease lease)
             throws IOException {
         Path file = instance.data.file("promote");
-        boolean held = lease.isHeldNow();
-        if (held) {
-            memory.role.mayAcceptWrites();
-            Files.write(file, new byte[0]);
-            held = lease.isHeldNow();
+        if (!lease.isHeldNow()) {
+            return new TaskResult.Failed(LEASE_LOST, false);
         }
+        memory.role.mayAcceptWrites();
+        Files.write(file, new byte[0]);
+        boolean held = lease.isHeldNow();
         if (held && instance.postmaster.signal(Signal.USR1)) {
             return null;
         }
         Files.deleteIfExists(file);
-        return held
-                ? new TaskResult.Failed("PostgreSQL is not running: not promoted", true)
-                : new TaskResult.Failed("lost the leader lease: not promoted", false);
+        // Not a final refusal, which tells the policy that the server never had the request.
+        return new TaskResult.Failed(
+                held ? "PostgreSQL is not running: not promoted" : LEASE_LOST, true);
     }
 
     /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped

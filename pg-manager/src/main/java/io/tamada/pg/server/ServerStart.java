@@ -5,6 +5,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.Backlog;
 import io.tamada.pg.bootstrap.TemporaryLogin;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.Parameters;
@@ -133,6 +134,7 @@ public final class ServerStart {
             }
             case Mode.Standby(Upstream upstream, boolean leading) -> {
                 ServerRole.Source source = new ServerRole.Source(upstream, leading);
+                new Backlog(instance).record();
                 memory.role.startsAsStandby(source);
                 yield configuration.writeForStart(
                         instance,

@@ -55,6 +55,16 @@ public final class ServerStop {
         this.callbacks = callbacks;
     }
 
+    /// Who archives the WAL that the server has not archived soon after its shutdown checkpoint.
+    public enum Remainder {
+        /// The server may not run again, so the shutdown waits for the archiver.
+        THIS_RUN,
+        /// The server is started again in the same role.
+        NEXT_RUN,
+        /// The server becomes a standby.
+        AGENT
+    }
+
     /// The options of a stop.
     ///
     /// @param checkpoint whether to run a checkpoint first
@@ -67,11 +77,12 @@ public final class ServerStop {
             boolean checkpoint,
             @Nullable Duration checkpointWithin,
             @Nullable Duration timeout,
-            boolean notifyCallback) {
+            boolean notifyCallback,
+            Remainder remainder) {
 
         public How(
                 Mode mode, boolean checkpoint, @Nullable Duration timeout, boolean notifyCallback) {
-            this(mode, checkpoint, timeout, timeout, notifyCallback);
+            this(mode, checkpoint, timeout, timeout, notifyCallback, Remainder.THIS_RUN);
         }
 
         static How of(PostgresTask.Stop order) {
@@ -81,7 +92,10 @@ public final class ServerStop {
                     order.checkpoint(),
                     bounded ? null : order.timeout(),
                     order.timeout(),
-                    true);
+                    true,
+                    bounded || order.reason() == PostgresTask.Stop.Reason.SWITCHOVER
+                            ? Remainder.AGENT
+                            : Remainder.THIS_RUN);
         }
     }
 
@@ -161,7 +175,7 @@ public final class ServerStop {
     private boolean signalAndWait(PostgresInstance instance, OsProcess process, How how)
             throws InterruptedException {
         if (how.mode() == Mode.FAST) {
-            ShutdownWatch watch = new ShutdownWatch(instance, time);
+            ShutdownWatch watch = new ShutdownWatch(instance, time, how.remainder());
             instance.postmaster.shutDown(process, Signal.INT);
             boolean gone = awaitGone(instance, process, how.timeout(), watch);
             Problem notice = watch.notice();

@@ -2,7 +2,9 @@ package io.tamada.pg.server;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.health.ProgressMeter;
 import io.tamada.pg.health.ServerProcesses;
 import io.tamada.pg.health.SqlProbe;
@@ -34,6 +36,9 @@ final class ShutdownWatch {
     /// Afterwards it waits until every standby has confirmed the checkpoint.
     private static final Duration AFTER_CHECKPOINT = Duration.ofSeconds(5);
 
+    /// It also waits until all WAL is archived, while clients may be waiting for this server.
+    private static final Duration ARCHIVING = Duration.ofSeconds(3);
+
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
     private static final Duration ASK = Duration.ofMillis(500);
     private static final Pattern SENT = Pattern.compile(" streaming ([0-9A-F]+/[0-9A-F]+)");
@@ -41,12 +46,18 @@ final class ShutdownWatch {
     private final PostgresInstance instance;
     private final Map<Long, String> logicalSlots;
     private final ProgressMeter meter;
+    private final TimeSource time;
+    private final ServerStop.Remainder remainder;
     private final Set<String> disconnected = new TreeSet<>();
     private boolean blockersTerminated;
     private boolean allTerminated;
+    private @Nullable Deadline archiverUntil;
+    private boolean archiverHandled;
 
     /// Must be created before the server is signalled, while it still accepts queries.
-    ShutdownWatch(PostgresInstance instance, TimeSource time) {
+    ShutdownWatch(PostgresInstance instance, TimeSource time, ServerStop.Remainder remainder) {
+        this.time = time;
+        this.remainder = remainder;
         this.instance = instance;
         logicalSlots = logicalSlots(instance);
 
@@ -89,7 +100,10 @@ final class ShutdownWatch {
     /// Takes the next step if one is due.
     ///
     /// @return false if an immediate shutdown is the only option left
-    boolean mayGoOn(boolean checkpointWritten) {
+    boolean mayGoOn(boolean checkpointWritten) throws InterruptedException {
+        if (checkpointWritten && !archiverHandled) {
+            limitArchiver();
+        }
         if (!blockersTerminated && meter.hasStalledFor(BEFORE_CHECKPOINT)) {
             blockersTerminated = true;
             blockers(ServerProcesses.senders(instance)).forEach(this::terminate);
@@ -99,6 +113,31 @@ final class ShutdownWatch {
             ServerProcesses.senders(instance).forEach(this::terminate);
         }
         return !meter.hasStalledFor(stallLimit(instance));
+    }
+
+    /// On SIGTERM the archiver finishes its file and begins no other.
+    private void limitArchiver() throws InterruptedException {
+        if (archiverUntil == null) {
+            archiverUntil = Deadline.after(time, ARCHIVING);
+        }
+        archiverHandled = archiverUntil.hasPassed();
+        if (archiverHandled && isArchivedLater()) {
+            for (OsProcess archiver : ServerProcesses.archiver(instance)) {
+                if (archiver.signal(Signal.TERM)) {
+                    LOG.log(
+                            System.Logger.Level.INFO,
+                            "Not waiting for the archiver: the remaining WAL is archived after the next start");
+                }
+            }
+        }
+    }
+
+    private boolean isArchivedLater() throws InterruptedException {
+        return switch (remainder) {
+            case THIS_RUN -> false;
+            case NEXT_RUN -> true;
+            case AGENT -> !new ArchiveCommands(instance).command().isEmpty();
+        };
     }
 
     /// No more WAL is written, so the senders of healthy standbys all show the same, highest

@@ -12,6 +12,8 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.ArchiveCommands;
+import io.tamada.pg.archive.Delivery;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.bootstrap.Cloning;
 import io.tamada.pg.config.Configuration;
@@ -43,6 +45,7 @@ public final class Tasks {
     private final Rewind rewind;
     private final LogicalSlotCopy logicalSlots;
     private final SlotProof slotProof;
+    private final Delivery delivery;
 
     public Tasks(
             TimeSource time,
@@ -50,7 +53,9 @@ public final class Tasks {
             Configuration configuration,
             Changes changes,
             Callbacks callbacks,
-            SlotProof slotProof) {
+            SlotProof slotProof,
+            Delivery delivery) {
+        this.delivery = delivery;
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
@@ -59,7 +64,7 @@ public final class Tasks {
         promotion = new Promotion(time, memory, configuration, changes);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory);
-        rewind = new Rewind(memory, stop);
+        rewind = new Rewind(memory, stop, delivery);
         logicalSlots = new LogicalSlotCopy();
         this.slotProof = slotProof;
     }
@@ -117,7 +122,8 @@ public final class Tasks {
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {
-                TaskResult result = rewind.run(instance, source, progress);
+                TaskResult result =
+                        delivery.excluding(() -> rewind.run(instance, source, progress));
                 memory.taskProblems.rewindEnded(rewindAlarm(instance, result));
                 yield result;
             }
@@ -125,7 +131,8 @@ public final class Tasks {
             case PostgresTask.CopyLogicalSlots(Upstream leader, var names) ->
                     copySlots(instance, leader, names, progress, fence);
             case PostgresTask.Reinitialize(Upstream source, boolean baseBackupOnly) ->
-                    reinitialize(instance, source, baseBackupOnly, progress);
+                    delivery.excluding(
+                            () -> reinitialize(instance, source, baseBackupOnly, progress));
         };
     }
 
@@ -309,7 +316,13 @@ public final class Tasks {
         TaskResult stopped =
                 stop.stop(
                         instance,
-                        new ServerStop.How(PostgresTask.Stop.Mode.FAST, true, null, false),
+                        new ServerStop.How(
+                                PostgresTask.Stop.Mode.FAST,
+                                true,
+                                null,
+                                null,
+                                false,
+                                ServerStop.Remainder.NEXT_RUN),
                         restarting);
         if (!stopped.succeeded()) {
             progress.state(PostgresState.RESTART_FAILED);
@@ -367,9 +380,13 @@ public final class Tasks {
                                 memory.ordered.cluster().timings().retryTimeout(),
                                 true),
                         progress);
-        return stopped.succeeded()
+        if (!stopped.succeeded()) {
+            return stopped;
+        }
+        String unarchived = delivery.rescue(instance, false);
+        return unarchived == null
                 ? cloning.reinitialize(instance, source, baseBackupOnly, progress)
-                : stopped;
+                : new TaskResult.Failed(unarchived, true);
     }
 
     private TaskResult copySlots(

@@ -1,8 +1,9 @@
 package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.archive.ArchiveCommands;
+import io.tamada.pg.archive.Spool;
 import io.tamada.pg.process.Command;
-import io.tamada.pg.server.ArchiveCommands;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
@@ -51,10 +52,14 @@ public final class HistoryFiles {
 
     /// Whether there is a history file that is not a placeholder.
     boolean isReal(int timeline) {
+        return isReal(file(timeline));
+    }
+
+    /// The same for a file.
+    public static boolean isReal(Path file) {
         try {
             return !Arrays.equals(
-                    Files.readAllBytes(file(timeline)),
-                    PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
+                    Files.readAllBytes(file), PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             return false;
         }
@@ -85,11 +90,26 @@ public final class HistoryFiles {
             if (!exists(number)) {
                 writePlaceholder(number);
             }
-            if (!archived) {
+            if (!archived && !spool(instance, number)) {
                 Files.deleteIfExists(status(number, ".done"));
                 AtomicFile.write(
                         status(number, ".ready"), "", AtomicFile.permissionsIn(data.root()));
             }
+        }
+    }
+
+    /// The archive may have a file of this name and refuse another. The server's archiver would
+    /// then never get past it, so the agent delivers the file where it can.
+    private boolean spool(PostgresInstance instance, int timeline) throws InterruptedException {
+        if (new ArchiveCommands(instance).command().isEmpty()) {
+            return false;
+        }
+        try {
+            Spool.of(instance).add(List.of(file(timeline)));
+            Files.deleteIfExists(status(timeline, ".ready"));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

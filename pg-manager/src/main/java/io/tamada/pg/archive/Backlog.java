@@ -1,0 +1,104 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.pg.server.Binaries;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.PgVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The list of the files that this member wrote as a primary, and had not archived when it became a
+/// standby.
+///
+/// The status files alone do not show that: a standby removes them with their segments, and
+/// `pg_rewind` copies those of its source. The list is in the WAL directory, which backups omit.
+/// Its first line is the member's name, so a copy on another member means nothing.
+public final class Backlog {
+
+    /// More WAL than a server holds, in MB or in segments.
+    private static final String EVERYTHING = "2000000";
+
+    private final PostgresInstance instance;
+    final WalQueue wal;
+
+    public Backlog(PostgresInstance instance) {
+        this.instance = instance;
+        wal = new WalQueue(instance.data.walDirectory());
+    }
+
+    /// Returns the parameter with which a server removes no WAL.
+    public static Map<String, String> retention(PgVersion version) {
+        return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", EVERYTHING);
+    }
+
+    Path file() {
+        return wal.file("tamada.unarchived");
+    }
+
+    /// Lists the waiting files if the stopped server was a primary.
+    public void record() throws IOException, InterruptedException {
+        List<String> waiting = wal.waiting();
+        if (waiting.isEmpty() || instance.data.hasBackupLabel()) {
+            return;
+        }
+        ControlData control = instance.control.read(Binaries.QUICK);
+        if (control != null && control.state().wasPrimary()) {
+            replace(waiting);
+        }
+    }
+
+    /// Whether the server must keep its WAL for the listed files.
+    public boolean needsWal() {
+        try {
+            return names().stream().anyMatch(name -> Files.exists(wal.file(name)));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    List<String> names() throws IOException {
+        if (!Files.exists(file())) {
+            return List.of();
+        }
+        List<String> lines = Files.readAllLines(file());
+        return lines.indexOf(instance.settings.name.value()) == 0
+                ? lines.stream().skip(1).filter(WalQueue.NAME.asMatchPredicate()).toList()
+                : List.of();
+    }
+
+    /// Returns the listed files that still wait.
+    List<String> waiting() throws IOException {
+        Set<String> listed = new HashSet<>(names());
+        return listed.isEmpty()
+                ? List.of()
+                : wal.waiting().stream().filter(listed::contains).toList();
+    }
+
+    /// Returns the listed files that were removed before they were archived.
+    List<String> lost() throws IOException {
+        return names().stream().filter(name -> !Files.exists(wal.file(name))).toList();
+    }
+
+    /// Drops the files that are archived, or that an operator has given up.
+    void prune() throws IOException {
+        replace(Stream.concat(lost().stream(), waiting().stream()).toList());
+    }
+
+    void replace(List<String> names) throws IOException {
+        if (!names.isEmpty()) {
+            AtomicFile.write(
+                    file(),
+                    instance.settings.name.value() + "\n" + String.join("\n", names) + "\n",
+                    AtomicFile.permissionsIn(instance.data.root()));
+        } else if (Files.deleteIfExists(file())) {
+            AtomicFile.sync(wal.directory());
+        }
+    }
+}

@@ -1,0 +1,307 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.process.CommandRunner;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
+///
+/// A file is delivered only when the server runs on a later timeline. Until then this member may be
+/// promoted again and archive the file itself, or its timeline may turn out not to be the
+/// cluster's.
+public final class Delivery implements AutoCloseable {
+
+    private static final AlarmCode WAITING = AlarmCode.warning("wal_not_archived");
+    private static final AlarmCode LOST = AlarmCode.warning("archive_incomplete");
+
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
+    /// How long a backlog is normal after a change of roles, and how long it may delay a rewind.
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    /// The archive may refuse one file and take the next. After this many segments it is taken to
+    /// be down.
+    private static final int FAILURES_MAX = 3;
+
+    private final TimeSource time;
+    private final Runnable released;
+
+    /// Not the server's runner, whose commands count as the progress of a task.
+    private final CommandRunner runner = new CommandRunner();
+
+    /// Held by a round, and by a task that replaces the WAL directory.
+    private final Semaphore turn = new Semaphore(1, true);
+
+    private volatile Deadline due;
+    private volatile @Nullable Report report;
+    private volatile boolean closed;
+
+    private record Report(List<Problem> problems, Deadline from) {}
+
+    /// A task that removes the contents of the WAL directory.
+    public interface Replacement {
+        TaskResult run() throws InterruptedException;
+    }
+
+    /// @param released called when the server no longer has to keep WAL for the backlog
+    public Delivery(TimeSource time, Runnable released) {
+        this.time = time;
+        this.released = released;
+        due = Deadline.after(time, Duration.ZERO);
+    }
+
+    public List<Problem> problems() {
+        Report now = report;
+        return now != null && now.from().hasPassed() ? now.problems() : List.of();
+    }
+
+    /// Starts a round if there may be something to do. Returns immediately.
+    public void update(PostgresInstance instance, LocalPostgres seen) {
+        SystemId systemId = seen.systemId();
+        if (systemId == null
+                || !due.hasPassed()
+                || (report == null
+                        && !Files.exists(new Backlog(instance).file())
+                        && !Files.exists(Spool.root(instance.data)))
+                || !turn.tryAcquire()) {
+            return;
+        }
+        Thread.ofVirtual()
+                .name("archive-delivery")
+                .start(() -> {
+                    try {
+                        round(instance, seen, new Spool(instance.data, systemId));
+                    } catch (IOException e) {
+                        publish(
+                                List.of(
+                                        WAITING.problem(
+                                                "could not process the WAL that waits for the archive: "
+                                                        + Errors.text(e),
+                                                "check the disk and the permissions")),
+                                false);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    } finally {
+                        due = Deadline.after(time, RETRY);
+                        turn.release();
+                    }
+                });
+    }
+
+    private void round(PostgresInstance instance, LocalPostgres seen, Spool spool)
+            throws IOException, InterruptedException {
+        Backlog backlog = new Backlog(instance);
+        ArchiveCommands commands = new ArchiveCommands(instance);
+        boolean listed = Files.exists(backlog.file());
+        boolean active = listed || report != null;
+        boolean runs = seen.running() != null;
+        if (listed
+                && runs
+                && ((seen instanceof LocalPostgres.Primary && !instance.data.hasStandbySignal())
+                        || commands.isOff())) {
+            backlog.replace(List.of());
+        }
+        dropOutdatedHistory(backlog.wal, spool);
+        if (report == null) {
+            publish(problems(backlog, spool, null), false);
+        }
+        String error = null;
+        Timeline timeline = seen.timeline();
+        if (runs && timeline != null) {
+            Predicate<String> past = name -> WalQueue.timeline(name) < timeline.value();
+            BooleanSupplier ends =
+                    () ->
+                            closed
+                                    || turn.hasQueuedThreads()
+                                    || (listed && !instance.data.hasStandbySignal());
+            error =
+                    deliver(
+                            commands,
+                            runner,
+                            spool.queue,
+                            spool.queue.waiting().stream().filter(past).toList(),
+                            spool::remove,
+                            ends);
+            // With `always`, the standby's own archiver does it.
+            if (listed && !instance.configured("archive_mode").equals("always")) {
+                String own =
+                        deliver(
+                                commands,
+                                runner,
+                                backlog.wal,
+                                backlog.waiting().stream().filter(past).toList(),
+                                backlog.wal::markDone,
+                                ends);
+                error = own != null ? own : error;
+            }
+            if (listed) {
+                backlog.prune();
+            }
+        }
+        List<Problem> found = problems(backlog, spool, error);
+        publish(found, error != null);
+        if (active && !backlog.needsWal()) {
+            released.run();
+        }
+    }
+
+    /// A number that was to be skipped can still become one of the cluster's timelines, if the
+    /// promotion fails. Its real history file must then not be replaced.
+    private static void dropOutdatedHistory(WalQueue wal, Spool spool) throws IOException {
+        for (String name : spool.queue.waiting()) {
+            if (WalQueue.isHistory(name)
+                    && HistoryFiles.isReal(wal.file(name))
+                    && Files.mismatch(wal.file(name), spool.queue.file(name)) >= 0) {
+                spool.remove(name);
+            }
+        }
+    }
+
+    private interface Receipt {
+        void archived(String name) throws IOException;
+    }
+
+    /// A command is never interrupted, because it could leave half a file in the archive.
+    ///
+    /// @return the first error; null if there was none
+    private static @Nullable String deliver(
+            ArchiveCommands commands,
+            CommandRunner runner,
+            WalQueue queue,
+            List<String> names,
+            Receipt receipt,
+            BooleanSupplier ends)
+            throws IOException, InterruptedException {
+        String command = names.isEmpty() ? "" : commands.command();
+        String first = null;
+        int failures = 0;
+        for (String name : names) {
+            if (failures == FAILURES_MAX || ends.getAsBoolean()) {
+                break;
+            }
+            String error = commands.archive(runner, command, queue.file(name));
+            if (error == null) {
+                receipt.archived(name);
+            } else {
+                first = first == null ? error : first;
+                failures += WalQueue.isHistory(name) ? 0 : 1;
+            }
+        }
+        return first;
+    }
+
+    private static List<Problem> problems(Backlog backlog, Spool spool, @Nullable String error)
+            throws IOException {
+        List<Problem> found = new ArrayList<>();
+        waiting(backlog.wal, backlog.waiting(), error).ifPresent(found::add);
+        waiting(spool.queue, spool.queue.waiting(), error).ifPresent(found::add);
+        List<String> lost = backlog.lost();
+        if (!lost.isEmpty()) {
+            found.add(
+                    LOST.problem(
+                            "WAL was removed before it was archived, so earlier backups cannot be restored past "
+                                    + lost.getFirst(),
+                            "take a new base backup, then delete " + backlog.file()));
+        }
+        return found;
+    }
+
+    private static Optional<Problem> waiting(
+            WalQueue queue, List<String> names, @Nullable String error) {
+        return names.stream()
+                .findFirst()
+                .map(first ->
+                        WAITING.problem(
+                                "%s%s from before a change of roles is not archived, and a restore may end there%s"
+                                        .formatted(
+                                                first,
+                                                names.size() > 1
+                                                        ? " (and " + (names.size() - 1) + " more)"
+                                                        : "",
+                                                error == null ? "" : ": " + error),
+                                "repair archiving, and the agent delivers it; if the archive has a file of that name already, delete "
+                                        + queue.ready(first)));
+    }
+
+    private void publish(List<Problem> problems, boolean atOnce) {
+        Report before = report;
+        Deadline from =
+                before != null && !atOnce
+                        ? before.from()
+                        : Deadline.after(time, atOnce ? Duration.ZERO : GRACE);
+        report = problems.isEmpty() ? null : new Report(problems, from);
+    }
+
+    /// Runs a task while no round does.
+    public TaskResult excluding(Replacement task) throws InterruptedException {
+        turn.acquire();
+        try {
+            return task.run();
+        } finally {
+            turn.release();
+        }
+    }
+
+    /// Gets the backlog of the stopped server out of the WAL directory: into the archive if that is
+    /// quick, and otherwise into the spool. Called within [#excluding].
+    ///
+    /// @param mayArchive false if the data may belong to another cluster
+    /// @return null if the WAL may be removed, otherwise the reason and its remedy
+    public @Nullable String rescue(PostgresInstance instance, boolean mayArchive)
+            throws InterruptedException {
+        Backlog backlog = new Backlog(instance);
+        ArchiveCommands commands = new ArchiveCommands(instance);
+        try {
+            backlog.record();
+            if (backlog.waiting().isEmpty() || commands.isOff()) {
+                return null;
+            }
+            if (mayArchive) {
+                var _ =
+                        deliver(
+                                commands,
+                                instance.runner,
+                                backlog.wal,
+                                backlog.waiting(),
+                                backlog.wal::markDone,
+                                Deadline.after(time, GRACE)::hasPassed);
+            }
+            List<String> left = backlog.waiting();
+            if (!left.isEmpty()) {
+                Spool.of(instance).add(left.stream().map(backlog.wal::file).toList());
+            }
+            for (String name : left) {
+                backlog.wal.markDone(name);
+            }
+            backlog.prune();
+            return null;
+        } catch (IOException e) {
+            return "WAL that is not archived would be lost, and could not be copied to %s (%s): repair archiving, provide that directory, or give the WAL up by deleting the .ready files in %s"
+                    .formatted(Spool.root(instance.data), Errors.text(e), backlog.wal.statuses());
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

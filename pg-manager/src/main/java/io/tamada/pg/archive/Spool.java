@@ -1,0 +1,73 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.SystemId;
+import io.tamada.pg.server.Binaries;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.AtomicFile;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+/// Copies of files that wait for the archive. They are beside the data directory, where a rewind or
+/// a new clone leaves them, and apart by system identifier, so that they never reach the archive of
+/// another cluster.
+public final class Spool {
+
+    private final Path root;
+    final WalQueue queue;
+
+    Spool(DataDirectory data, SystemId systemId) {
+        root = root(data);
+        queue = new WalQueue(root.resolve(systemId.value()));
+    }
+
+    /// Returns the spool for the present data.
+    public static Spool of(PostgresInstance instance) throws IOException, InterruptedException {
+        ControlData control = instance.control.read(Binaries.QUICK);
+        if (control == null) {
+            throw new IOException("could not read the control file");
+        }
+        return new Spool(instance.data, control.systemId());
+    }
+
+    static Path root(DataDirectory data) {
+        return data.root().resolveSibling(data.root().getFileName() + ".unarchived");
+    }
+
+    /// Copies files durably. They may take half of the free space.
+    public void add(List<Path> files) throws IOException {
+        Files.createDirectories(
+                queue.statuses(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (files.stream().mapToLong(file -> file.toFile().length()).sum()
+                > root.toFile().getUsableSpace() / 2) {
+            throw new IOException("not enough free space in " + root);
+        }
+        AtomicFile.sync(root.resolve(".."));
+        AtomicFile.sync(root);
+        for (Path file : files) {
+            String name = String.valueOf(file.getFileName());
+            Path copy =
+                    Files.copy(file, queue.file("incomplete"), StandardCopyOption.REPLACE_EXISTING);
+            try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+            Files.move(copy, queue.file(name), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.sync(queue.directory());
+            AtomicFile.write(queue.ready(name), "", AtomicFile.OWNER_ONLY);
+        }
+    }
+
+    void remove(String name) throws IOException {
+        Files.deleteIfExists(queue.file(name));
+        Files.deleteIfExists(queue.ready(name));
+        AtomicFile.sync(queue.directory());
+    }
+}

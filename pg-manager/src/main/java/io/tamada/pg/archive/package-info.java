@@ -1,0 +1,5 @@
+/// Gets the WAL that a former primary has not archived into the archive.
+@NullMarked
+package io.tamada.pg.archive;
+
+import org.jspecify.annotations.NullMarked;

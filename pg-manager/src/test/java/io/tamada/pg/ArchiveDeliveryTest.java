@@ -1,0 +1,239 @@
+package io.tamada.pg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.PostgresTask;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Roles change while the archive is down. The archive refuses to overwrite files.
+@Tag("integration")
+class ArchiveDeliveryTest extends ServerFixture {
+
+    private Map<String, ?> programs = Map.of();
+
+    @Override
+    Map<String, ?> version() {
+        return programs;
+    }
+
+    private Path archive() {
+        return folder.resolve("archive");
+    }
+
+    private TestServer archiving(String name) {
+        return server(
+                name,
+                Map.of(
+                        "basebackup",
+                        List.of(),
+                        "parameters",
+                        parameters(
+                                Map.of(
+                                        "fsync",
+                                        false,
+                                        "wal_keep_size",
+                                        "16MB",
+                                        "archive_mode",
+                                        "on",
+                                        "archive_command",
+                                        "test ! -e %1$s/%%f && cp %%p %1$s/%%f"
+                                                .formatted(archive())))));
+    }
+
+    private static List<String> fill(TestServer primary, int segments) {
+        return IntStream.range(0, segments)
+                .mapToObj(_ -> {
+                    primary.sql("SELECT txid_current()");
+                    return primary.sql("SELECT pg_walfile_name(pg_switch_wal())");
+                })
+                .toList();
+    }
+
+    private static void catchUp(TestServer standby, TestServer primary) {
+        Lsn end = primary.primary().position();
+        standby.await(
+                "the WAL",
+                seen ->
+                        seen instanceof LocalPostgres.Standby s
+                                && s.replayed().compareTo(end) >= 0);
+    }
+
+    private static void promote(TestServer server, Timeline... skipped) {
+        server.succeed(
+                new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE, List.of(skipped)));
+        server.sql("SELECT pg_create_physical_replication_slot('one', true)");
+        server.sql("CHECKPOINT");
+    }
+
+    private static void follow(TestServer server, TestServer leader) {
+        server.succeed(
+                new PostgresTask.StartStandby(leader.upstream(), false, TestServer.PATIENCE));
+        server.awaitStreaming(Timeline.of(2));
+    }
+
+    private static void awaitAlarm(TestServer server, String code, boolean raised) {
+        server.await(
+                code + " to be " + raised,
+                _ ->
+                        raised
+                                == server.manager.currentProblems().stream()
+                                        .anyMatch(p -> p.code().id().equals(code)));
+    }
+
+    private void awaitArchived(TestServer server, List<String> names) {
+        server.await(
+                "the archiving of " + names,
+                _ -> names.stream().map(archive()::resolve).allMatch(Files::exists));
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "18"})
+    void aFormerPrimaryKeepsItsBacklogUntilItIsDelivered(String major) throws IOException {
+        programs = UnpackedServer.settings(major);
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        List<String> backlog = fill(one, 3);
+        one.succeed(FAST);
+        promote(two);
+        follow(one, two);
+        one.sql("SELECT pg_drop_replication_slot('two')");
+        for (int i = 0; i < 2; i++) {
+            fill(two, 2);
+            two.sql("CHECKPOINT");
+            catchUp(one, two);
+            one.sql("CHECKPOINT");
+        }
+        one.restartAgent();
+        one.configure(Map.of());
+        awaitAlarm(one, "wal_not_archived", true);
+        Files.delete(one.site().data.walDirectory().resolve(backlog.getLast()));
+        awaitAlarm(one, "archive_incomplete", true);
+
+        Files.createDirectory(archive());
+        awaitArchived(one, backlog.subList(0, 2));
+        awaitAlarm(one, "wal_not_archived", false);
+        one.await(
+                "the configured retention",
+                _ ->
+                        one.sql(
+                                        "SELECT setting::int < 1000 FROM pg_settings WHERE name ~ '^wal_keep'")
+                                .equals("t"));
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(booleans = {true, false})
+    void theBacklogSurvivesARewindOrANewClone(boolean rewinds) throws IOException {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        List<String> backlog = fill(one, 3);
+        catchUp(two, one);
+        promote(two);
+        one.sql("CREATE TABLE public.abandoned ()");
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        one.succeed(new PostgresTask.CrashRecovery());
+        PostgresTask repair =
+                rewinds
+                        ? new PostgresTask.Rewind(two.upstream())
+                        : new PostgresTask.Reinitialize(two.upstream(), false);
+        Path obstacle = Files.createFile(folder.resolve("one.unarchived"));
+        assertThat(one.run(repair).toString()).contains("not archived would be lost");
+        Files.delete(obstacle);
+        one.succeed(repair);
+        one.restartAgent();
+        follow(one, two);
+        awaitAlarm(one, "wal_not_archived", true);
+
+        two.succeed(FAST);
+        Files.createDirectory(archive());
+        awaitArchived(one, backlog);
+        awaitAlarm(one, "wal_not_archived", false);
+        assertThat(archive().resolve("00000002.history"))
+                .as("the other member's backlog")
+                .doesNotExist();
+    }
+
+    @Test
+    void crashRecoveryNeitherWaitsForTheArchiveNorRepeatsIt() throws IOException {
+        TestServer one = archiving("one");
+        Files.createDirectory(archive());
+        one.bootstrap();
+        Path done =
+                one.data().resolve("pg_wal/archive_status/" + fill(one, 1).getFirst() + ".done");
+        TestServer.awaitTrue("the first segment", () -> Files.exists(done));
+        Path away = Files.move(archive(), folder.resolve("away"));
+        List<String> backlog = fill(one, 2);
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        Files.move(away, archive());
+        one.succeed(new PostgresTask.CrashRecovery());
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        assertThat(archive().resolve(backlog.getFirst())).doesNotExist();
+        promote(one);
+        awaitArchived(one, backlog);
+    }
+
+    @Test
+    void aPlaceholderThatTheArchiveRefusesBlocksNothing() throws IOException {
+        TestServer one = archiving("one");
+        Files.writeString(
+                Files.createDirectory(archive()).resolve("00000002.history"),
+                "1\t0/2000000\tof a lost member\n");
+        one.bootstrap();
+        one.succeed(FAST);
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        promote(one, Timeline.of(2));
+        awaitArchived(one, fill(one, 1));
+        awaitAlarm(one, "wal_not_archived", true);
+        Files.delete(
+                folder.resolve(
+                        "one.unarchived/"
+                                + one.primary().server().systemId().value()
+                                + "/archive_status/00000002.history.ready"));
+        awaitAlarm(one, "wal_not_archived", false);
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(strings = {"9.6", "18"})
+    void aRestartAndASwitchoverDoNotWaitForASlowArchive(String major) {
+        programs = UnpackedServer.settings(major);
+        TestServer one =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "fsync",
+                                                false,
+                                                "archive_mode",
+                                                "on",
+                                                "archive_command",
+                                                "sleep 2; cp %p " + folder.resolve("latest")))));
+        one.bootstrap();
+        String last = fill(one, 25).getLast();
+        one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+        one.succeed(FAST);
+        assertThat(one.site().data.walDirectory().resolve("archive_status/" + last + ".ready"))
+                .exists();
+        assertThat(lines(one.site().serverLog()))
+                .noneMatch(
+                        line -> line.contains("immediate shutdown") || line.contains("abnormal"));
+    }
+}
