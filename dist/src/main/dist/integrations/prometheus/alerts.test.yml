@@ -86,3 +86,25 @@ tests:
             exp_annotations:
               summary: b of demo receives no WAL
               description: 'Run `tamadactl why demo` to see the cause.'
+  - name: a hole in the archive and a lost voter, but not other alarms
+    interval: 1m
+    input_series:
+      - {series: 'tamada_alarm_active{scope="demo", name="b", code="wal_not_archived", severity="warning"}', values: '1x10'}
+      - {series: 'tamada_alarm_active{scope="demo", name="b", code="overloaded", severity="warning"}', values: '1x10'}
+      - {series: 'tamada_cluster_reason{scope="demo", name="a", code="dcs_voter_lost"}', values: '1x10'}
+      - {series: 'tamada_cluster_reason{scope="demo", name="b", code="dcs_voter_lost"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: BackupsAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo, code: wal_not_archived}
+            exp_annotations:
+              summary: 'A restore of demo may lack commits: wal_not_archived'
+              description: 'Run `tamadactl doctor demo` to see the remedy.'
+      - eval_time: 6m
+        alertname: FailoverAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo, code: dcs_voter_lost}
+            exp_annotations:
+              summary: 'demo may not recover from the next failure: dcs_voter_lost'
+              description: 'Run `tamadactl doctor demo` to see the remedy.'

@@ -101,6 +101,22 @@ groups:
         annotations:
           summary: '{{ $labels.name }} of {{ $labels.scope }} has raised an alarm'
           description: 'Run `tamadactl list {{ $labels.scope }}` to see the alarm.'
+      - alert: BackupsAtRisk
+        # Tamada only.
+        expr: max by (scope, code) (tamada_alarm_active{code=~"archiving_failed|wal_not_archived|archive_incomplete|timeline_gap"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A restore of {{ $labels.scope }} may lack commits: {{ $labels.code }}'
+          description: 'Run `tamadactl doctor {{ $labels.scope }}` to see the remedy.'
+      - alert: FailoverAtRisk
+        # Tamada only.
+        expr: max by (scope, code) (tamada_cluster_reason{code=~"dcs_voter_lost|certificate_expired|replication_login_refused"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.scope }} may not recover from the next failure: {{ $labels.code }}'
+          description: 'Run `tamadactl doctor {{ $labels.scope }}` to see the remedy.'
       - alert: AgentHangs
         # Tamada only.
         expr: tamada_turn_age_seconds > 60

@@ -103,7 +103,9 @@ class DoctorCommandTest {
                 .doesNotContain("1 can take over");
         bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
         assertThat(bench.run("doctor").out())
-                .contains("1 can take over", "A failover would promote pg1 and lose no commits");
+                .contains(
+                        "1 can take over",
+                        "A failover would promote pg1 and could lose the latest commits");
     }
 
     @Test

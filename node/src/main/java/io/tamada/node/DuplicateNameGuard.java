@@ -13,6 +13,7 @@ import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
@@ -34,6 +35,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -207,6 +209,11 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     @Override
     public List<Problem> problems() {
         return store.problems();
+    }
+
+    @Override
+    public Optional<StoreServers> servers() {
+        return store.servers();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.Errors;
 import io.tamada.node.pooler.Poolers;
 import io.tamada.node.upgrade.UpgradablePostgres;
+import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -276,6 +278,18 @@ final class RunningNode implements HostProgram {
     @Override
     public Optional<ConfigService> configService() {
         return Optional.of(configs);
+    }
+
+    @Override
+    public Map<String, Object> observations() {
+        PostgresManager manager = configs.server().manager();
+        Map<String, Object> all =
+                new HashMap<>(manager == null ? Map.of() : manager.observations());
+        // A member votes in an embedded DCS if it has an address of its own there.
+        all.put(
+                "dcs_voter",
+                live.local().document().at(live.local().storeSection(), "self_addr") != null);
+        return all;
     }
 
     @Override

@@ -67,6 +67,13 @@ public interface HostProgram {
         return Map.of();
     }
 
+    /// Returns the evidence for the verdict that only the host has, which is published as
+    /// `tamada.observed`. Without it, the verdict makes no promise that depends on it. Must not
+    /// block.
+    default Map<String, Object> observations() {
+        return Map.of();
+    }
+
     /// Returns the number of queued log records.
     default int logQueueSize() {
         return 0;

@@ -23,8 +23,10 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.time.Deadline;
@@ -450,6 +452,17 @@ class RestServerTest {
     private void handOver(MemberName next) {
         try {
             lead(node.keys.dcs(next, TTL, node.time.jumping(), StoreNetwork.PERFECT), next);
+            var _ =
+                    node.keys
+                            .dcs(next, TTL, node.time.jumping(), StoreNetwork.PERFECT)
+                            .write(
+                                    new DcsEntry.Member(
+                                            MemberStatus.builder(next)
+                                                    .state(PostgresState.RUNNING)
+                                                    .role(MemberRole.PRIMARY)
+                                                    .build()),
+                                    Precondition.whatever(),
+                                    Deadline.after(node.time, TTL));
             write(new DcsEntry.Failover(null));
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

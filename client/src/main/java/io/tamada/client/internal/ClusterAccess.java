@@ -57,7 +57,8 @@ public record ClusterAccess(
                         group.settings(),
                         true,
                         (members, path) ->
-                                MemberFacts.concurrently(members, member -> report(member, path))));
+                                MemberFacts.concurrently(members, member -> report(member, path))),
+                dcs.voters());
     }
 
     private MemberReport report(MemberStatus member, String path) {

@@ -204,9 +204,14 @@ public final class ClusterDcs implements AutoCloseable {
         }
     }
 
-    /// Like [#storeServers()], but empty for an external DCS.
-    public List<StoreServers.Server> ownStoreServers() {
-        return store(addressed()).servers().isPresent() ? storeServers() : List.of();
+    /// Returns the servers of an embedded DCS; null for another DCS.
+    public StoreServers.@Nullable Listing voters() {
+        try {
+            return store(addressed()).servers().isPresent() ? servers().list(deadline()) : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException.Interrupted(e);
+        }
     }
 
     /// Removes a server of an embedded DCS.

@@ -5,8 +5,8 @@ import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.FailoverOutlook;
 import io.tamada.dcs.health.HealthReasons;
-import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
@@ -27,14 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// @param view the state in the DCS
 /// @param members the status of each member that responds, in the order of the view
 /// @param dcsLatency the DCS read latency
-/// @param storeServers the servers of an embedded DCS; otherwise empty
 public record HealthCheck(
         String cluster,
         GroupView view,
         ClusterHealth health,
         List<MemberFacts> members,
-        Duration dcsLatency,
-        List<StoreServers.Server> storeServers) {
+        Duration dcsLatency) {
 
     /// Many reads must fit into one lease renewal interval.
     private static final Duration SLOW_STORE = Duration.ofMillis(250);
@@ -69,8 +67,7 @@ public record HealthCheck(
                             view,
                             health,
                             access.facts(reachable(view, health)),
-                            latency,
-                            dcs.ownStoreServers());
+                            latency);
             List<Verdict> verdicts = new ArrayList<>(check.verdicts());
             verdicts.addAll(MajorUpgrade.verdicts(access, view));
             found.add(new Report(view.group(), health, verdicts));
@@ -117,16 +114,6 @@ public record HealthCheck(
                                 took + "; a slow DCS can make the leader lease expire",
                                 "check the disks and the network of the DCS servers")
                         : Verdict.ok("store", took));
-        for (StoreServers.Server server : storeServers) {
-            if (!server.heard()) {
-                found.add(
-                        Verdict.problem(
-                                "store",
-                                "DCS server " + server.address() + " is unreachable",
-                                "start that member, or remove it: tamadactl remove-store-server "
-                                        + server.address()));
-            }
-        }
     }
 
     private void leader(List<Verdict> found) {
@@ -209,8 +196,11 @@ public record HealthCheck(
         }
     }
 
-    /// Inactive slots retain WAL until the disk is full.
+    /// Inactive slots retain WAL until the disk is full. A Patroni leader raises no alarm for them.
     private void slots(List<Verdict> found) {
+        if (health.reasons().stream().anyMatch(r -> r.alarm().is(AlarmCode.SLOT_RETAINS_WAL))) {
+            return;
+        }
         Lsn end = view.view().status().optime();
         view.view()
                 .status()

@@ -1,6 +1,8 @@
 package io.tamada.dcs.health;
 
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.MemberName;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -58,15 +60,20 @@ public record ClusterHealth(
 
     /// Judges a cluster. Has no side effects.
     public static ClusterHealth of(HealthFacts facts) {
-        FailoverOutlook failover = FailoverOutlook.of(facts);
+        return of(facts, null);
+    }
+
+    /// The same, with the servers of an embedded DCS; null for another DCS.
+    public static ClusterHealth of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
+        FailoverOutlook failover = FailoverOutlook.of(facts, voters);
         List<Reason> reasons =
-                HealthReasons.of(facts, failover).stream()
+                HealthReasons.of(facts, failover, voters).stream()
                         .sorted(Comparator.comparing((Reason r) -> r.alarm().severity()).reversed())
                         .toList();
         MemberName leader = facts.serving();
         State state;
         if (leader == null
-                || reasons.stream().anyMatch(r -> r.alarm().is(HealthReasons.COMMITS_BLOCKED))) {
+                || reasons.stream().anyMatch(r -> r.alarm().is(AlarmCode.COMMITS_BLOCKED))) {
             state = State.UNAVAILABLE;
         } else {
             state = reasons.isEmpty() ? State.HEALTHY : State.DEGRADED;

@@ -1,5 +1,6 @@
 package io.tamada.dcs.health;
 
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.Objection.Reason;
@@ -16,10 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What would happen if the leader failed now, provided that the DCS outlives it.
+/// What would happen if the leader failed now, provided that an external DCS outlives it.
 ///
 /// @param candidates the members that could be promoted, best first; empty if a failover would fail
-/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged
+/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged;
+///   also if that is unknown
 /// @param obstacle why a failover would fail; empty if it would succeed
 /// @param objections for each member other than the leader, what speaks against it
 public record FailoverOutlook(
@@ -57,7 +59,7 @@ public record FailoverOutlook(
                         mayLoseCommits ? "could lose the latest commits" : "lose no commits");
     }
 
-    static FailoverOutlook of(HealthFacts facts) {
+    static FailoverOutlook of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         Eligibility rules = facts.eligibility();
         MemberName serving = facts.serving();
         Map<String, List<Objection>> objections = new TreeMap<>();
@@ -82,6 +84,10 @@ public record FailoverOutlook(
         if (obstacle.isEmpty() && eligible.isEmpty()) {
             obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
         }
+        Claim dcs = Claim.dcsSurvives(facts, voters);
+        if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
+            obstacle = dcs.observation();
+        }
         if (!obstacle.isEmpty()) {
             return new FailoverOutlook(
                     List.of(), !facts.settings().isStandbyCluster(), obstacle, objections);
@@ -91,7 +97,7 @@ public record FailoverOutlook(
                         .sorted(Map.Entry.comparingByValue(Eligibility.BEST_FIRST))
                         .map(Map.Entry::getKey)
                         .toList(),
-                !rules.isSynchronous() && !facts.settings().isStandbyCluster(),
+                !Claim.commitsSurvive(facts).isProven(),
                 "",
                 objections);
     }

@@ -1,6 +1,7 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.ClusterHealth.Reason;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.model.AlarmCode;
@@ -29,7 +30,7 @@ public final class HealthReasons {
 
     static final AlarmCode LEADER_DOWN = AlarmCode.critical("leader_down");
     static final AlarmCode SEVERAL_LEADERS = AlarmCode.critical("several_leaders");
-    static final AlarmCode COMMITS_BLOCKED = AlarmCode.critical("commits_blocked");
+    static final AlarmCode VOTER_LOST = AlarmCode.critical("dcs_voter_lost");
     static final AlarmCode FEW_SYNC_STANDBYS = AlarmCode.warning("too_few_sync_standbys");
     static final AlarmCode FAILSAFE_ACTIVE = AlarmCode.critical("failsafe_active");
     static final AlarmCode NO_FAILOVER = AlarmCode.critical("no_failover_candidate");
@@ -52,13 +53,18 @@ public final class HealthReasons {
         this.serving = facts.serving();
     }
 
-    static List<Reason> of(HealthFacts facts, FailoverOutlook failover) {
+    static List<Reason> of(
+            HealthFacts facts, FailoverOutlook failover, StoreServers.@Nullable Listing voters) {
         HealthReasons reasons = new HealthReasons(facts);
         reasons.leadership();
         reasons.synchronous();
         facts.members().forEach(reasons::member);
         facts.missing().forEach(reasons::missing);
-        reasons.succession(failover);
+        if (voters instanceof StoreServers.Listing.Seen(var all)) {
+            all.stream().filter(voter -> !voter.heard()).forEach(reasons::lost);
+        }
+        reasons.succession(
+                failover, voters != null && !Claim.dcsSurvives(facts, voters).isProven());
         return reasons.found;
     }
 
@@ -116,7 +122,7 @@ public final class HealthReasons {
                 "%d of %d synchronous standbys are available".formatted(available, mode.wanted());
         String remedy = "check that the replicas receive WAL: " + command("list");
         if (available == 0 && mode.isStrict()) {
-            add(null, COMMITS_BLOCKED, message + "; commits are blocked", remedy);
+            add(null, AlarmCode.COMMITS_BLOCKED, message + "; commits are blocked", remedy);
         } else {
             add(null, FEW_SYNC_STANDBYS, message, remedy);
         }
@@ -184,6 +190,15 @@ public final class HealthReasons {
         }
     }
 
+    private void lost(StoreServers.Server voter) {
+        add(
+                null,
+                VOTER_LOST,
+                "DCS server " + voter.address() + " is unreachable",
+                "start that member, or remove it: tamadactl remove-store-server "
+                        + voter.address());
+    }
+
     private void missing(String name) {
         String remedy = "start it, or remove it: %s %s".formatted(command("remove-member"), name);
         found.add(
@@ -194,7 +209,7 @@ public final class HealthReasons {
     }
 
     /// A pause and an unreachable DCS are reasons of their own.
-    private void succession(FailoverOutlook failover) {
+    private void succession(FailoverOutlook failover, boolean tooFewVoters) {
         if (!failover.isPossible()
                 && !facts.settings().paused()
                 && facts.dcsReachable()
@@ -203,7 +218,9 @@ public final class HealthReasons {
                     null,
                     NO_FAILOVER,
                     "no member can take over when the leader fails",
-                    "add a replica, or repair the existing ones");
+                    tooFewVoters
+                            ? "run at least three voters of the embedded DCS, and a replica"
+                            : "add a replica, or repair the existing ones");
         }
     }
 

@@ -37,6 +37,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// The field with the names of members that this one has seen leave, while they have slots.
     public static final String ABSENT = "absent_members";
 
+    /// The field with the evidence for the verdict.
+    public static final String OBSERVED = "observed";
+
     /// Parses the body of a response, whatever its status code.
     public static MemberReport parse(String body) {
         try {
@@ -148,6 +151,16 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 .filter(o ->
                         own().get(OBSTACLES) instanceof List<?> codes && codes.contains(o.code()))
                 .collect(Collectors.toSet());
+    }
+
+    /// Returns one observation; null if the member does not report it.
+    @Nullable Object observed(String name) {
+        return own().get(OBSERVED) instanceof Map<?, ?> all ? all.get(name) : null;
+    }
+
+    /// Whether the last check with this name has completed.
+    boolean hasChecked(String name) {
+        return observed("checked") instanceof List<?> names && names.contains(name);
     }
 
     /// Returns the fields that only Tamada reports.

@@ -3,6 +3,7 @@ package io.tamada.dcs.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth.State;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
@@ -19,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,12 +38,13 @@ class ClusterHealthTest {
     private final Map<String, Object> config = new HashMap<>();
     private final Map<MemberName, MemberReport> reports = new HashMap<>();
     private boolean dcsReachable = true;
+    private StoreServers.@Nullable Listing voters;
 
     @BeforeEach
     void healthy() {
         List.of(A, B, C).forEach(name -> view.member(MemberStatus.builder(name).build()));
         view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b", "c")));
-        primary(A, "'tags': {}");
+        observes("on", "");
         standby(B, END, STREAMING);
         standby(C, END - 1, STREAMING);
     }
@@ -79,7 +83,8 @@ class ClusterHealthTest {
                                                                 m.name(),
                                                                 MemberReport.unreachable(
                                                                         "timed out")))
-                                                .toList()));
+                                                .toList()),
+                        voters);
         assertThat(health.reasons())
                 .extracting(r -> r.about() + " " + r.alarm().code())
                 .containsExactlyInAnyOrder(reasons);
@@ -284,5 +289,49 @@ class ClusterHealthTest {
         expect(State.DEGRADED, "c member_unreachable");
         report(C, "");
         expect(State.DEGRADED, "c member_down");
+    }
+
+    private void observes(String level, String exceptions) {
+        primary(
+                A,
+                "'tamada': {'observed': {'synchronous_commit': '%s', 'checked': ['synchronous_commit'], 'asynchronous_commit': [%s]}}"
+                        .formatted(level, exceptions));
+    }
+
+    @Test
+    void commitsArePromisedOnlyIfTheyAreSeenToWait() {
+        config.put("synchronous_mode", true);
+        view.sync(SyncState.of(A, List.of(C), 0));
+        observes("local", "");
+        assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isTrue();
+        observes("on", "'a role'");
+        assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isTrue();
+        primary(A, "'tags': {}");
+        assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isTrue();
+    }
+
+    private void voters(boolean... heard) {
+        voters =
+                new StoreServers.Listing.Seen(
+                        IntStream.range(0, heard.length)
+                                .mapToObj(
+                                        i -> new StoreServers.Server("host:" + i, i == 0, heard[i]))
+                                .toList());
+    }
+
+    @Test
+    void aFailoverNeedsAMajorityOfVotersWithoutTheLeader() {
+        voters(true, true, true);
+        expect(State.HEALTHY);
+        voters(true, true);
+        expect(State.DEGRADED, "cluster no_failover_candidate");
+        voters(true, true, true, true, false);
+        expect(State.DEGRADED, "cluster dcs_voter_lost");
+        voters = new StoreServers.Listing.Unknown("timed out");
+        expect(State.DEGRADED, "cluster no_failover_candidate");
+        voters(true, true, false);
+        expect(State.DEGRADED, "cluster dcs_voter_lost", "cluster no_failover_candidate");
+        primary(A, "'tamada': {'observed': {'dcs_voter': false}}");
+        expect(State.DEGRADED, "cluster dcs_voter_lost");
     }
 }

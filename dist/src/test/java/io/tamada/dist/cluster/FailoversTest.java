@@ -61,11 +61,14 @@ class FailoversTest {
                     cluster.awaitSynchronousStandby();
                 }
                 Member primary = cluster.awaitPrimary();
-                assertThat(
-                                Verdicts.awaitRecovery(cluster)
-                                        .at("failover", "may_lose_commits")
-                                        .value())
-                        .isEqualTo(mode.equals("off"));
+                Eventually.await(
+                        "the verdict on commits",
+                        () ->
+                                Boolean.valueOf(mode.equals("off"))
+                                        .equals(
+                                                Verdicts.awaitRecovery(cluster)
+                                                        .at("failover", "may_lose_commits")
+                                                        .value()));
                 writes.awaitMore(1);
                 // The first one stays away, so that the verdict during the fault can be asserted.
                 boolean hostLost = failovers == 0;

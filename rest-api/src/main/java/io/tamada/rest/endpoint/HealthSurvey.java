@@ -1,10 +1,12 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.health.Claim;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.HealthFacts;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
@@ -12,6 +14,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -36,7 +39,7 @@ final class HealthSurvey {
     /// Longer than the usual scrape intervals.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
-    private record Result(ClusterHealth health, long atNanos) {}
+    private record Result(ClusterHealth health, List<Claim> evidence, long atNanos) {}
 
     private final HaNode node;
     private final Function<HaStatus, MemberReport> own;
@@ -49,10 +52,13 @@ final class HealthSurvey {
         this.own = own;
     }
 
-    /// Waits for at most two rounds of requests.
-    ClusterHealth health() throws InterruptedException {
+    /// Returns the verdict with its evidence. Waits for at most three rounds of requests.
+    Map<String, @Nullable Object> document() throws InterruptedException {
         try {
-            return survey().get().health();
+            Result result = survey().get();
+            Map<String, @Nullable Object> document = result.health().document();
+            document.put("evidence", result.evidence().stream().map(Claim::document).toList());
+            return document;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
@@ -79,9 +85,25 @@ final class HealthSurvey {
     }
 
     private Result judge() {
-        Result result = new Result(ClusterHealth.of(facts(node.status())), node.time().nanos());
+        HealthFacts facts = facts(node.status());
+        StoreServers.Listing voters = facts.dcsReachable() ? voters() : null;
+        Result result =
+                new Result(
+                        ClusterHealth.of(facts, voters),
+                        Claim.all(facts, voters),
+                        node.time().nanos());
         last = result;
         return result;
+    }
+
+    private StoreServers.@Nullable Listing voters() {
+        StoreServers servers = node.store().servers().orElse(null);
+        try {
+            return servers == null ? null : servers.list(Deadline.after(node.time(), PEER_TIMEOUT));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new StoreServers.Listing.Unknown("the request was cancelled");
+        }
     }
 
     private long age(Result result) {

@@ -205,7 +205,7 @@ public final class ReadEndpoints {
     }
 
     Response verdict(Request request) throws InterruptedException {
-        return Response.json(200, survey.health().document());
+        return Response.json(200, survey.document());
     }
 
     Response history(Request request) {

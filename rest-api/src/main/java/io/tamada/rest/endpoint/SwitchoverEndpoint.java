@@ -13,6 +13,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -26,6 +27,7 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +140,8 @@ final class SwitchoverEndpoint {
         return view.leader() instanceof LeaderKey.HeldBy(var name, _, _) ? name : null;
     }
 
-    /// Polls until the leader changes, the request is removed from the DCS, or the timeout expires.
+    /// Polls until a new leader serves, the request is removed from the DCS, or the timeout
+    /// expires.
     private Response result(
             Parsed.Asked asked,
             @Nullable MemberName before,
@@ -150,13 +153,15 @@ final class SwitchoverEndpoint {
             seconds += asked.maxGap().toSeconds();
         }
         Deadline by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
+        boolean moved = false;
         while (!by.hasPassed()) {
             long atMost = Math.min(by.remaining().toMillis(), POLL_INTERVAL.toMillis());
             if (hints.tryAcquire(atMost, TimeUnit.MILLISECONDS)) {
                 hints.drainPermits();
             }
             if (store.read() instanceof ReadResult.Seen(ClusterView view)) {
-                Response response = judged(asked, before, view);
+                moved |= holder(view) != null && !Objects.equals(holder(view), before);
+                Response response = judged(asked, before, view, moved);
                 if (response != null) {
                     return response;
                 }
@@ -170,10 +175,16 @@ final class SwitchoverEndpoint {
                         + " seconds; operation may still be in progress");
     }
 
+    /// The leader key alone proves nothing: its new holder may fail to promote and give it back.
+    ///
+    /// @param moved whether another member has held the key since the request
     private static @Nullable Response judged(
-            Parsed.Asked asked, @Nullable MemberName before, ClusterView view) {
+            Parsed.Asked asked, @Nullable MemberName before, ClusterView view, boolean moved) {
         MemberName now = holder(view);
         if (now != null && !now.equals(before)) {
+            if (!serves(view.leaderMember())) {
+                return null;
+            }
             MemberName candidate = asked.candidate();
             return Response.text(
                     200,
@@ -181,9 +192,18 @@ final class SwitchoverEndpoint {
                             ? asked.action().succeeded(now)
                             : asked.action().wonByOther(now, candidate));
         }
-        return view.failover() == null
+        return view.failover() == null && (now != null || !moved)
                 ? Response.text(503, asked.action().title() + " failed")
                 : null;
+    }
+
+    private static boolean serves(@Nullable MemberStatus member) {
+        return member != null
+                && member.isRunning()
+                && member.knownRole()
+                        .filter(role ->
+                                role == MemberRole.PRIMARY || role == MemberRole.STANDBY_LEADER)
+                        .isPresent();
     }
 
     /// Cancels a scheduled switchover.

@@ -271,6 +271,16 @@ public final class MetricsText {
                 "tamada_failover_possible",
                 "1 if an automatic failover would succeed now.",
                 health.failover().isPossible());
+        String name = "tamada_cluster_reason";
+        head(
+                name,
+                "1 for each kind of reason why the cluster is not healthy, by code.",
+                "",
+                "gauge");
+        health.reasons().stream()
+                .map(reason -> ",code=\"" + escaped(reason.alarm().code()) + "\"")
+                .distinct()
+                .forEach(labels -> sample(name, labels, "1"));
     }
 
     private void turns(TurnTimes times) {

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the status document, which other members also use to evaluate this member. Has no side
@@ -86,6 +87,13 @@ public final class StatusJson {
                         && !status.settings().paused());
         if (!absent.isEmpty()) {
             own.put(MemberReport.ABSENT, absent);
+        }
+        Map<String, Object> observed = new TreeMap<>(program.observations());
+        if (!observed.isEmpty()) {
+            if (status.postgres() instanceof LocalPostgres.Primary primary) {
+                observed.put("synchronous_commit", primary.synchronousCommit());
+            }
+            own.put(MemberReport.OBSERVED, observed);
         }
         doc.put("tamada", own);
         return doc;

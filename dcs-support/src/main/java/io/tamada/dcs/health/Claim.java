@@ -1,0 +1,147 @@
+package io.tamada.dcs.health;
+
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.MemberName;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A statement of the verdict, with the observation that it rests on.
+///
+/// @param id the name that programs read
+/// @param holds null if it is unknown, because nothing was observed
+public record Claim(String id, @Nullable Boolean holds, String observation) {
+
+    /// Returns all claims about a cluster. Has no side effects.
+    ///
+    /// @param voters the servers of an embedded DCS; null for another DCS
+    public static List<Claim> all(HealthFacts facts, StoreServers.@Nullable Listing voters) {
+        ClusterHealth health = ClusterHealth.of(facts, voters);
+        return List.of(
+                commitsSurvive(facts),
+                dcsSurvives(facts, voters),
+                checked(
+                        health,
+                        facts,
+                        "commits_complete",
+                        "pg_stat_replication and pg_stat_activity",
+                        "commits_blocked",
+                        "commits_waiting"),
+                checked(
+                        health,
+                        facts,
+                        "no_archive_backlog",
+                        "pg_stat_archiver and archive_status",
+                        "archiving_failed",
+                        "wal_not_archived"),
+                checked(
+                        health,
+                        facts,
+                        "no_slot_backlog",
+                        "pg_replication_slots",
+                        "slot_retains_wal"),
+                checked(
+                        health,
+                        facts,
+                        "no_expired_certificate",
+                        "the served and the configured certificates",
+                        "certificate_expired"));
+    }
+
+    /// Whether the claim was observed to be true.
+    public boolean isProven() {
+        return Boolean.TRUE.equals(holds);
+    }
+
+    /// Returns the JSON form.
+    public Map<String, Object> document() {
+        return new TreeMap<>(
+                Map.of(
+                        "claim",
+                        id,
+                        "answer",
+                        holds == null ? "unknown" : holds ? "yes" : "no",
+                        "observation",
+                        observation));
+    }
+
+    static Claim commitsSurvive(HealthFacts facts) {
+        String id = "commits_survive_failover";
+        if (facts.settings().isStandbyCluster()) {
+            return new Claim(id, true, "a standby cluster acknowledges no commits");
+        }
+        if (!facts.eligibility().isSynchronous()) {
+            return new Claim(id, false, "synchronous replication is not active");
+        }
+        MemberReport leader = leader(facts);
+        if (leader.observed("synchronous_commit") instanceof String level) {
+            if (level.equals("local") || level.equals("off")) {
+                return new Claim(id, false, "synchronous_commit is " + level + " on the leader");
+            }
+            if (leader.hasChecked("synchronous_commit")
+                    && leader.observed("asynchronous_commit") instanceof List<?> scopes) {
+                return scopes.isEmpty()
+                        ? new Claim(
+                                id,
+                                true,
+                                "the leader waits for the standbys in /sync, and no default weakens synchronous_commit")
+                        : new Claim(
+                                id,
+                                false,
+                                "synchronous_commit is local or off for " + scopes.getFirst());
+            }
+        }
+        return new Claim(id, null, "the leader has not reported its synchronous_commit");
+    }
+
+    static Claim dcsSurvives(HealthFacts facts, StoreServers.@Nullable Listing voters) {
+        String id = "dcs_outlives_leader";
+        return switch (voters) {
+            case null -> new Claim(id, null, "the servers of the DCS are not observed");
+            case StoreServers.Listing.Unknown(String problem) ->
+                    new Claim(id, null, "the voters of the DCS could not be listed: " + problem);
+            case StoreServers.Listing.Seen(var all) -> {
+                // A leader votes unless it says otherwise. If it is lost already, so is its vote.
+                MemberReport leader = leader(facts);
+                boolean votes =
+                        leader.problem() == null
+                                && !Boolean.FALSE.equals(leader.observed("dcs_voter"));
+                long left =
+                        all.stream().filter(StoreServers.Server::heard).count() - (votes ? 1 : 0);
+                int majority = all.size() / 2 + 1;
+                yield new Claim(
+                        id,
+                        left >= majority,
+                        "%d of %d DCS voters would remain without the leader's host, and an election needs %d"
+                                .formatted(left, all.size(), majority));
+            }
+        };
+    }
+
+    private static MemberReport leader(HealthFacts facts) {
+        MemberName name = facts.view().leaderName();
+        return name == null ? MemberReport.unreachable("there is no leader") : facts.report(name);
+    }
+
+    /// @param alarms the codes that refute the claim; the first is also the name of its check
+    private static Claim checked(
+            ClusterHealth health, HealthFacts facts, String id, String source, String... alarms) {
+        for (ClusterHealth.Reason reason : health.reasons()) {
+            if (List.of(alarms).contains(reason.alarm().code())) {
+                return new Claim(id, false, reason.about() + ": " + reason.alarm().message());
+            }
+        }
+        if (facts.serving() == null) {
+            return new Claim(id, null, "no leader serves");
+        }
+        List<String> silent =
+                facts.view().members().keySet().stream()
+                        .filter(name -> !facts.report(name).hasChecked(alarms[0]))
+                        .map(MemberName::value)
+                        .toList();
+        return silent.isEmpty()
+                ? new Claim(id, true, source + " on every member")
+                : new Claim(id, null, "not checked on " + String.join(", ", silent));
+    }
+}
