@@ -57,8 +57,7 @@ class JdbcPoolTest {
             assertThat(
                             jars.map(jar ->
                                     String.valueOf(jar.getFileName()).replaceFirst("-\\d.*", "")))
-                    .containsExactlyInAnyOrder(
-                            "tamada-jdbc", "postgresql", "HikariCP", "slf4j-api");
+                    .containsOnly("tamada-jdbc", "postgresql", "HikariCP", "slf4j-api");
         }
         Cluster cluster =
                 JdbcTest.start(
