@@ -157,4 +157,11 @@ final class UpgradeFixture {
                 new String(checksums.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(checksums.waitFor()).as(output).isZero();
     }
+
+    /// Writes a shell script.
+    static Path script(Path file, String text) throws IOException {
+        Files.writeString(file, "#!/bin/sh\n" + text + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+        return file;
+    }
 }

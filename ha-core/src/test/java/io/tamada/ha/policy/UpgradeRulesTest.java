@@ -12,6 +12,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
@@ -220,6 +221,15 @@ class UpgradeRulesTest {
                 .isEqualTo(UpgradeState.Activity.Kind.HELD);
         assertThat(a.optime(1401).turn().memory().upgrade().activity().kind())
                 .isEqualTo(UpgradeState.Activity.Kind.HELD_WITHOUT_WAL);
+    }
+
+    @Test
+    void a_pause_is_no_stall_for_the_held_standby() {
+        Given a = stopped(upgraded(Role.HOLD), Stage.PARKED).paused();
+        a.turn();
+        assertThat(after(Duration.ofHours(1), a).turn().memory().upgrade().problems(a.now))
+                .extracting(Problem::code)
+                .containsExactly(UpgradeRecord.UNFINISHED);
     }
 
     @Test

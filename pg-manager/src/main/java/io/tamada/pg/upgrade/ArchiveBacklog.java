@@ -12,6 +12,7 @@ final class ArchiveBacklog {
     /// A busy server is rarely without a backlog of this many files.
     static final int NORMAL = 2;
 
+    private static final System.Logger LOG = System.getLogger(ArchiveBacklog.class.getName());
     private static final String READY = ".ready";
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -33,6 +34,12 @@ final class ArchiveBacklog {
         int least = Integer.MAX_VALUE;
         long since = 0;
         for (int count = files(wal).size(); count > NORMAL; count = files(wal).size()) {
+            if (least == Integer.MAX_VALUE) {
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "Waiting for the archiver before the upgrade: {0} WAL files",
+                        count);
+            }
             if (count < least) {
                 least = count;
                 since = System.nanoTime();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
@@ -165,5 +166,51 @@ class SwapTest {
                                 "extra.upgraded-id/PG_17_1/table",
                                 "table of 17"));
         assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void keptDataIsBroughtBackWithItsWalAndTablespace() throws Exception {
+        upgrade.swap();
+        upgrade.join();
+        upgrade.restore(UpgradeRecord.of(PLAN));
+        upgrade.recover(PLAN);
+        upgrade.swap();
+        upgrade.cleanUp(true);
+        assertThat(files())
+                .isEqualTo(
+                        Map.of(
+                                "data/global/pg_control",
+                                "control of 17",
+                                "data/pg_wal",
+                                "wal",
+                                "data/pg_tblspc/7",
+                                "extra",
+                                "wal/segment",
+                                "WAL of 17",
+                                "extra/PG_17_1/table",
+                                "table of 17"));
+    }
+
+    @Test
+    void oldWalIsFreedUnlessTheArchiverStillNeedsIt() throws Exception {
+        Files.writeString(folder.resolve("wal/waiting"), "needed");
+        Files.createFile(
+                Files.createDirectory(folder.resolve("wal/archive_status"))
+                        .resolve("waiting.ready"));
+        upgrade.swap();
+        upgrade.free();
+        assertThat(folder.resolve("wal.upgrade/old")).isEmptyDirectory();
+        upgrade.cleanUp(false);
+        assertThat(folder.resolve("wal.unarchived-id/waiting")).hasContent("needed");
+    }
+
+    @Test
+    void forgettingAnUpgradeDeletesNoData() throws Exception {
+        upgrade.swap();
+        upgrade.forget();
+        assertThat(upgrade.state(false)).isEqualTo(LocalState.of(null, null));
+        assertThat(folder.resolve("data.retired-id/old/pg_wal/segment")).hasContent("WAL of 15");
+        assertThat(folder.resolve("data.retired-id/old/pg_tblspc/7/PG_15_1/table"))
+                .hasContent("table of 15");
     }
 }

@@ -12,6 +12,7 @@ import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.FaultInjector;
 import io.tamada.simulator.fault.FaultPlan;
 import io.tamada.simulator.fault.Operators;
+import io.tamada.simulator.fault.UpgradeOperator;
 import io.tamada.simulator.invariant.Judgement;
 import io.tamada.simulator.invariant.Violation;
 import io.tamada.simulator.world.AgentProcess;
@@ -149,6 +150,10 @@ final class Scenario {
 
     void writeEvery(Duration pause) {
         clients.pauseBetweenWrites(pause.toNanos());
+    }
+
+    UpgradeOperator upgrades() {
+        return new UpgradeOperator(world, judgement, new Operators(world, judgement));
     }
 
     void stopClients() {

@@ -287,7 +287,11 @@ public final class UpgradeRules {
                 || record.phase() == Phase.ROLLED_BACK) {
             return rolledBack(record);
         }
-        if (d.paused()) {
+        boolean held =
+                record.phase() == Phase.UPGRADED
+                        && act.stage() == Stage.PARKED
+                        && d.me().equals(record.plan().held());
+        if (d.paused() && !(held && !view.isLeaderless())) {
             return act.paused();
         }
         StandbyRules standby = new StandbyRules(d, act, record);

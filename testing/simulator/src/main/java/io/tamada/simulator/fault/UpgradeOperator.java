@@ -87,7 +87,8 @@ public record UpgradeOperator(World world, Judgement judgement, Operators operat
         }
     }
 
-    private void write(UpgradeRecord record) {
+    /// Replaces the record without the checks of a command.
+    public void write(UpgradeRecord record) {
         world.note("operator", "upgrade", record::toString);
         world.store().force("upgrade", ClusterCodec.encode(UpgradeCodec.encode(record)));
     }

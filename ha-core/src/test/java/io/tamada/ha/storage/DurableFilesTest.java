@@ -1,0 +1,46 @@
+package io.tamada.ha.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DurableFilesTest {
+    @TempDir private Path directory;
+
+    @Test
+    void aFailedWriteLeavesTheOldFileAndNoOther() throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "old");
+        assertThatThrownBy(() ->
+                        DurableFiles.write(
+                                file,
+                                new byte[1],
+                                DurableFiles.OWNER_ONLY,
+                                _ -> {
+                                    throw new IOException("refused");
+                                }))
+                .hasMessage("refused");
+        assertThat(file).hasContent("old");
+        assertThat(directory).isDirectoryNotContaining(path -> !path.equals(file));
+    }
+
+    @Test
+    void aFlushThatFailsIsReported() {
+        assertThatThrownBy(() -> DurableFiles.sync(directory.resolve("missing")))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aCancelledTaskCanFlushAndStaysCancelled() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            DurableFiles.sync(directory);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+}
