@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.ManualTime;
 import java.io.IOException;
@@ -192,7 +192,7 @@ class ServerReadBackTest extends ServerFixture {
         Certificates authority =
                 Certificates.authority(Files.createDirectory(folder.resolve("tls")));
         Path pem = Files.copy(authority.signExpired("old").both(), folder.resolve("server.pem"));
-        Files.setPosixFilePermissions(pem, AtomicFile.OWNER_ONLY);
+        Files.setPosixFilePermissions(pem, DurableFiles.OWNER_ONLY);
         TestServer server =
                 server(
                         "one",

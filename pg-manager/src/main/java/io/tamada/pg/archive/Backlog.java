@@ -1,9 +1,9 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,12 +93,12 @@ public final class Backlog {
 
     void replace(List<String> names) throws IOException {
         if (!names.isEmpty()) {
-            AtomicFile.write(
+            DurableFiles.write(
                     file(),
                     instance.settings.name.value() + "\n" + String.join("\n", names) + "\n",
-                    AtomicFile.permissionsIn(instance.data.root()));
+                    DurableFiles.permissionsIn(instance.data.root()));
         } else if (Files.deleteIfExists(file())) {
-            AtomicFile.sync(wal.directory());
+            DurableFiles.sync(wal.directory());
         }
     }
 }

@@ -2,9 +2,9 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,8 +50,8 @@ public final class Spool {
                 > root.toFile().getUsableSpace() / 2) {
             throw new IOException("not enough free space in " + root);
         }
-        AtomicFile.sync(root.resolve(".."));
-        AtomicFile.sync(root);
+        DurableFiles.sync(root.resolve(".."));
+        DurableFiles.sync(root);
         for (Path file : files) {
             String name = String.valueOf(file.getFileName());
             Path copy =
@@ -60,14 +60,14 @@ public final class Spool {
                 channel.force(true);
             }
             Files.move(copy, queue.file(name), StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.sync(queue.directory());
-            AtomicFile.write(queue.ready(name), "", AtomicFile.OWNER_ONLY);
+            DurableFiles.sync(queue.directory());
+            DurableFiles.write(queue.ready(name), "", DurableFiles.OWNER_ONLY);
         }
     }
 
     void remove(String name) throws IOException {
         Files.deleteIfExists(queue.file(name));
         Files.deleteIfExists(queue.ready(name));
-        AtomicFile.sync(queue.directory());
+        DurableFiles.sync(queue.directory());
     }
 }

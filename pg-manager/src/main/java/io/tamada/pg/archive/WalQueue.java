@@ -1,6 +1,6 @@
 package io.tamada.pg.archive;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ record WalQueue(Path directory) {
         } catch (NoSuchFileException e) {
             // The server's archiver was faster.
         }
-        AtomicFile.sync(statuses());
+        DurableFiles.sync(statuses());
     }
 
     static boolean isHistory(String name) {

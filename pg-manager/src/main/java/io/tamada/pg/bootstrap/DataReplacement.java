@@ -1,7 +1,7 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.DataRemoval;
 import io.tamada.pg.storage.Intent;
@@ -139,6 +139,6 @@ public final class DataReplacement {
             DataRemoval.moveTree(wal, target);
         }
         Files.createSymbolicLink(wal, target);
-        AtomicFile.sync(instance.data.root());
+        DurableFiles.sync(instance.data.root());
     }
 }

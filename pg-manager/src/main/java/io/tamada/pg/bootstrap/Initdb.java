@@ -1,11 +1,11 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.config.ProgramOptions;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ final class Initdb {
                 Files.createTempFile(
                         "tamada-",
                         ".pw",
-                        PosixFilePermissions.asFileAttribute(AtomicFile.OWNER_ONLY));
+                        PosixFilePermissions.asFileAttribute(DurableFiles.OWNER_ONLY));
         Files.writeString(file, superuser.password().reveal() + "\n");
         return file;
     }

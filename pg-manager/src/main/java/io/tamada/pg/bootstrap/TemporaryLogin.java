@@ -1,9 +1,9 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -117,7 +117,7 @@ public final class TemporaryLogin {
     }
 
     private static void write(Path file, String text) throws IOException {
-        AtomicFile.write(
+        DurableFiles.write(
                 file.toRealPath(),
                 text.getBytes(StandardCharsets.ISO_8859_1),
                 Files.getPosixFilePermissions(file));

@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,10 +49,10 @@ public final class AutoConf {
                 lines.stream()
                         .filter(line -> !names.contains(name(line)))
                         .collect(Collectors.joining("\n", "", "\n"));
-        AtomicFile.write(
+        DurableFiles.write(
                 file(),
                 kept.getBytes(StandardCharsets.ISO_8859_1),
-                AtomicFile.permissionsIn(data.root()));
+                DurableFiles.permissionsIn(data.root()));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Removed {0} from {1}: this setting is managed by the agent; change"

@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.PgVersion;
 import java.io.IOException;
@@ -99,7 +99,7 @@ public final class ConfigFiles {
             text.append("\n# recovery\n");
             recovery.parameters().forEach((name, value) -> line(text, name, value));
         }
-        return AtomicFile.write(conf(), text.toString(), permissions(conf()));
+        return DurableFiles.write(conf(), text.toString(), permissions(conf()));
     }
 
     static void line(StringBuilder text, String name, String value) {
@@ -246,7 +246,7 @@ public final class ConfigFiles {
         } else if (Files.exists(data.file("postgresql.conf"))) {
             copy(data.file("postgresql.conf"), baseConf(), permissions(baseConf()));
         } else {
-            AtomicFile.write(baseConf(), "", permissions(baseConf()));
+            DurableFiles.write(baseConf(), "", permissions(baseConf()));
         }
     }
 
@@ -262,7 +262,7 @@ public final class ConfigFiles {
     boolean writeIdent(@Nullable List<String> lines, Parameters parameters) throws IOException {
         boolean changed = writeList(ident(), "ident_file", lines, parameters);
         if (!Files.exists(ident())) {
-            AtomicFile.write(ident(), "", permissions(ident()));
+            DurableFiles.write(ident(), "", permissions(ident()));
         }
         return changed;
     }
@@ -275,7 +275,7 @@ public final class ConfigFiles {
         if (lines == null || lines.isEmpty() || !ours) {
             return false;
         }
-        return AtomicFile.write(
+        return DurableFiles.write(
                 file, HEADER + "\n" + String.join("\n", lines) + "\n", permissions(file));
     }
 
@@ -288,7 +288,7 @@ public final class ConfigFiles {
                 Files.exists(data.file("pg_hba.conf"))
                         ? Files.readString(data.file("pg_hba.conf"))
                         : "";
-        AtomicFile.write(
+        DurableFiles.write(
                 hba(), before + "\n" + String.join("\n", lines) + "\n", permissions(hba()));
     }
 
@@ -311,7 +311,7 @@ public final class ConfigFiles {
         } else {
             StringBuilder text = new StringBuilder();
             recovery.parameters().forEach((name, value) -> line(text, name, value));
-            AtomicFile.write(file, text.toString(), permissions(file));
+            DurableFiles.write(file, text.toString(), permissions(file));
         }
     }
 
@@ -319,20 +319,20 @@ public final class ConfigFiles {
     public void markStandby(PgVersion version) throws IOException {
         boolean signal = version.atLeast(120_000);
         if (!data.hasStandbySignal()) {
-            AtomicFile.write(
+            DurableFiles.write(
                     data.file(signal ? "standby.signal" : "recovery.conf"),
                     signal ? "" : "standby_mode = 'on'\n",
-                    AtomicFile.permissionsIn(data.root()));
+                    DurableFiles.permissionsIn(data.root()));
         }
     }
 
     private void mark(String name, boolean present) throws IOException {
         if (!present) {
             if (Files.deleteIfExists(data.file(name))) {
-                AtomicFile.sync(data.root());
+                DurableFiles.sync(data.root());
             }
         } else if (!Files.exists(data.file(name))) {
-            AtomicFile.write(data.file(name), "", AtomicFile.permissionsIn(data.root()));
+            DurableFiles.write(data.file(name), "", DurableFiles.permissionsIn(data.root()));
         }
     }
 
@@ -340,7 +340,7 @@ public final class ConfigFiles {
     public void saveBackups() throws IOException {
         for (Map.Entry<Path, Path> e : backups().entrySet()) {
             if (Files.isRegularFile(e.getKey())) {
-                copy(e.getKey(), e.getValue(), AtomicFile.permissionsIn(data.root()));
+                copy(e.getKey(), e.getValue(), DurableFiles.permissionsIn(data.root()));
             }
         }
     }
@@ -357,7 +357,7 @@ public final class ConfigFiles {
 
     private static void copy(Path from, Path to, Set<PosixFilePermission> permissions)
             throws IOException {
-        AtomicFile.write(to, Files.readAllBytes(from), permissions);
+        DurableFiles.write(to, Files.readAllBytes(from), permissions);
     }
 
     private Map<Path, Path> backups() {
@@ -372,7 +372,7 @@ public final class ConfigFiles {
 
     private Set<PosixFilePermission> permissions(Path file) {
         return file.startsWith(data.root())
-                ? AtomicFile.permissionsIn(data.root())
-                : AtomicFile.OWNER_ONLY;
+                ? DurableFiles.permissionsIn(data.root())
+                : DurableFiles.OWNER_ONLY;
     }
 }

@@ -1,12 +1,12 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.Errors;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.ControlledParameter;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.Binaries;
-import io.tamada.pg.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +135,7 @@ public final class ParameterTrial {
                                 PosixFilePermissions.fromString("rwx------")));
         Path conf = directory.resolve("postgresql.conf");
         try {
-            AtomicFile.write(conf, text, AtomicFile.OWNER_ONLY);
+            DurableFiles.write(conf, text, DurableFiles.OWNER_ONLY);
             // With -C, postgres reads its configuration and exits without starting.
             CommandResult result =
                     runner.run(

@@ -3,8 +3,8 @@ package io.tamada.pg.config;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collections;
@@ -88,10 +88,10 @@ record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
                                     fallback.reason())));
         }
         try {
-            AtomicFile.write(
+            DurableFiles.write(
                     instance.data.file(FILE),
                     Json.compact(file),
-                    AtomicFile.permissionsIn(instance.data.root()));
+                    DurableFiles.permissionsIn(instance.data.root()));
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -1,6 +1,6 @@
 package io.tamada.pg.process;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ public final class DataWriters {
 
     private ProcessFamily record(ProcessFamily family) {
         try {
-            AtomicFile.write(file, family.text(), AtomicFile.OWNER_ONLY);
+            DurableFiles.write(file, family.text(), DurableFiles.OWNER_ONLY);
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.storage.AtomicFile;
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -44,7 +44,7 @@ public final class ServerLog {
             Files.move(file, older(file), StandardCopyOption.REPLACE_EXISTING);
         }
         if (!Files.exists(file)) {
-            AtomicFile.write(file, "", AtomicFile.OWNER_ONLY);
+            DurableFiles.write(file, "", DurableFiles.OWNER_ONLY);
         }
         return new ServerLog(file, Files.size(file));
     }
@@ -65,7 +65,8 @@ public final class ServerLog {
                             FileChannel.open(
                                     older(file),
                                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                    PosixFilePermissions.asFileAttribute(AtomicFile.OWNER_ONLY))) {
+                                    PosixFilePermissions.asFileAttribute(
+                                            DurableFiles.OWNER_ONLY))) {
                 long end = log.size();
                 long at = end - ROTATE_BYTES;
                 long copied = 1;

@@ -9,7 +9,6 @@ import io.tamada.pg.health.SqlProbe;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +102,7 @@ public final class LogicalSlotCopy {
             for (Map.Entry<String, byte[]> e : states.entrySet()) {
                 install(slots, e.getKey(), e.getValue());
             }
-            AtomicFile.sync(slots);
+            DurableFiles.sync(slots);
             return null;
         } catch (IOException | SQLException e) {
             return "could not install the slots: " + e;

@@ -1,12 +1,12 @@
 package io.tamada.pg.slot;
 
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.ControlFile;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.pg.storage.WalSegment;
@@ -107,7 +107,7 @@ public final class SlotWal implements AutoCloseable {
                                 staged(name),
                                 options,
                                 PosixFilePermissions.asFileAttribute(
-                                        AtomicFile.permissionsIn(instance.data.root())));
+                                        DurableFiles.permissionsIn(instance.data.root())));
                 Statement statement = connection.createStatement()) {
             for (long offset = 0; offset < size; offset += CHUNK_BYTES) {
                 String read =
@@ -140,7 +140,7 @@ public final class SlotWal implements AutoCloseable {
             Files.write(directory.resolve("archive_status").resolve(name + ".done"), new byte[0]);
             Files.move(file, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         }
-        AtomicFile.sync(directory);
+        DurableFiles.sync(directory);
     }
 
     private List<Path> stagedFiles() throws IOException {

@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.Secret;
-import io.tamada.pg.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +59,6 @@ public final class Pgpass {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
         }
-        AtomicFile.write(file, lines, AtomicFile.OWNER_ONLY);
+        DurableFiles.write(file, lines, DurableFiles.OWNER_ONLY);
     }
 }

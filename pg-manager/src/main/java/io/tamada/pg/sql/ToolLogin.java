@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.Credentials;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,15 +42,15 @@ public final class ToolLogin implements AutoCloseable {
         String text = info.text(instance.version());
         if (role.sslPassword() != null) {
             // A service file is the only way to keep sslpassword off the command line.
-            AtomicFile.write(
+            DurableFiles.write(
                     directory.resolve("service"),
                     "[tamada]\nsslpassword=" + role.sslPassword().reveal() + "\n",
-                    AtomicFile.OWNER_ONLY);
+                    DurableFiles.OWNER_ONLY);
             text = text + " service=tamada";
         }
         ToolLogin login = new ToolLogin(directory, text);
         login.environment.put("PGSERVICEFILE", directory.resolve("service").toString());
-        AtomicFile.write(login.passfile(), Pgpass.lines(address, role), AtomicFile.OWNER_ONLY);
+        DurableFiles.write(login.passfile(), Pgpass.lines(address, role), DurableFiles.OWNER_ONLY);
         login.environment.put("PGPASSFILE", login.passfile().toString());
         if (instance.settings.krbsrvname != null) {
             login.environment.put("PGKRBSRVNAME", instance.settings.krbsrvname);

@@ -1,5 +1,6 @@
 package io.tamada.pg.storage;
 
+import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -35,7 +36,7 @@ public final class DataRemoval {
         }
         // Delete the control file first, so that partly deleted data cannot be started.
         if (Files.deleteIfExists(data.file("global/pg_control"))) {
-            AtomicFile.sync(data.file("global"));
+            DurableFiles.sync(data.file("global"));
         }
         for (Path directory : intent.walDirectories()) {
             deleteContent(directory);
@@ -155,7 +156,7 @@ public final class DataRemoval {
         }
         if (Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS)
                 || Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
-            AtomicFile.sync(to);
+            DurableFiles.sync(to);
         }
     }
 

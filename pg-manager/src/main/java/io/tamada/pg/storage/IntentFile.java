@@ -1,5 +1,6 @@
 package io.tamada.pg.storage;
 
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.RuntimeFiles;
 import io.tamada.pg.rewind.RewindTraces;
@@ -69,13 +70,13 @@ public final class IntentFile {
 
     private static void write(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
-        boolean _ = AtomicFile.write(file, text, AtomicFile.OWNER_ONLY);
+        boolean _ = DurableFiles.write(file, text, DurableFiles.OWNER_ONLY);
     }
 
     public void delete() throws IOException {
         for (Path file : places) {
             if (RuntimeFiles.isOwn(file) && Files.deleteIfExists(file)) {
-                AtomicFile.sync(file.resolveSibling("."));
+                DurableFiles.sync(file.resolveSibling("."));
             }
         }
     }

@@ -1,11 +1,11 @@
 package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.archive.Spool;
 import io.tamada.pg.process.Command;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,8 +92,8 @@ public final class HistoryFiles {
             }
             if (!archived && !spool(instance, number)) {
                 Files.deleteIfExists(status(number, ".done"));
-                AtomicFile.write(
-                        status(number, ".ready"), "", AtomicFile.permissionsIn(data.root()));
+                DurableFiles.write(
+                        status(number, ".ready"), "", DurableFiles.permissionsIn(data.root()));
             }
         }
     }
@@ -118,7 +118,7 @@ public final class HistoryFiles {
     }
 
     void writePlaceholder(int timeline) throws IOException {
-        AtomicFile.write(file(timeline), PLACEHOLDER, AtomicFile.permissionsIn(data.root()));
+        DurableFiles.write(file(timeline), PLACEHOLDER, DurableFiles.permissionsIn(data.root()));
     }
 
     void removePlaceholder(int timeline) throws IOException {
@@ -151,8 +151,8 @@ public final class HistoryFiles {
                     || !Files.exists(temporary)) {
                 return false;
             }
-            AtomicFile.write(
-                    target, Files.readAllBytes(temporary), AtomicFile.permissionsIn(data.root()));
+            DurableFiles.write(
+                    target, Files.readAllBytes(temporary), DurableFiles.permissionsIn(data.root()));
             return true;
         } finally {
             Files.deleteIfExists(temporary);

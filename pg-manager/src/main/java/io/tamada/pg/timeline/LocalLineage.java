@@ -5,9 +5,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,10 +127,10 @@ public final class LocalLineage {
         }
         saved = known;
         try {
-            AtomicFile.write(
+            DurableFiles.write(
                     instance.data.file(FILE),
                     known.lineage() + "\n",
-                    AtomicFile.permissionsIn(instance.data.root()));
+                    DurableFiles.permissionsIn(instance.data.root()));
         } catch (IOException e) {
             saved = null;
             LOG.log(

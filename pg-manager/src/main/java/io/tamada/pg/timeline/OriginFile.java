@@ -2,8 +2,8 @@ package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.PostgresInstance;
-import io.tamada.pg.storage.AtomicFile;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,12 +62,12 @@ public final class OriginFile {
         }
         try {
             if (instance.data.hasData() && instance.postmaster.fault() == null) {
-                AtomicFile.write(
+                DurableFiles.write(
                         instance.data.file(FILE),
                         (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)
                                 + origin.promotion()
                                 + "\n",
-                        AtomicFile.permissionsIn(instance.data.root()));
+                        DurableFiles.permissionsIn(instance.data.root()));
             }
             failing = false;
         } catch (IOException e) {
