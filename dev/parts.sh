@@ -13,6 +13,7 @@ part releases           full  host       dev/releases
 part package            full  host       as_root dev/package-test
 part image              full  host       as_root dev/image-test
 part kubernetes         full  host       as_root dev/kubernetes/test
+part power-loss         full  host       dev/power-test
 
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint
