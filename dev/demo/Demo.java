@@ -63,11 +63,18 @@ public final class Demo {
         Path folder = Path.of(arguments[0]);
         List<String> flags = List.of(arguments).subList(4, arguments.length);
         boolean synchronous = flags.contains("sync");
-        Cluster cluster = new ClusterBuilder(folder, Software.tamada(Path.of(arguments[1])), Path.of(arguments[2]))
-                .members(Integer.parseInt(arguments[3]))
-                .timings(flags.contains("pooler") || flags.contains("upgrade") ? Timings.TESTS : Timings.FAST)
-                .dynamic("synchronous_mode: " + synchronous)
-                .build();
+        Cluster cluster =
+                new ClusterBuilder(
+                                folder,
+                                Software.tamada(Path.of(arguments[1])),
+                                Path.of(arguments[2]))
+                        .members(Integer.parseInt(arguments[3]))
+                        .timings(
+                                flags.contains("pooler") || flags.contains("upgrade")
+                                        ? Timings.TESTS
+                                        : Timings.FAST)
+                        .dynamic("synchronous_mode: " + synchronous)
+                        .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));
         Runtime.getRuntime().addShutdownHook(cleanUp);
         if (flags.contains("pooler")) {
@@ -75,7 +82,10 @@ public final class Demo {
             System.exit(new PoolerDemo(cluster, Path.of(arguments[2])).run(pgbouncer) ? 0 : 1);
         }
         if (flags.contains("upgrade")) {
-            System.exit(new UpgradeDemo(cluster).run(Path.of(System.getenv("TAMADA_NEW_BIN_DIR"))) ? 0 : 1);
+            System.exit(
+                    new UpgradeDemo(cluster).run(Path.of(System.getenv("TAMADA_NEW_BIN_DIR")))
+                            ? 0
+                            : 1);
         }
         boolean good = new Demo(cluster, folder, synchronous).run(flags.contains("keep"));
         if (flags.contains("keep") && good) {
@@ -105,20 +115,27 @@ public final class Demo {
 
     private void play(boolean keep) throws IOException, InterruptedException {
         long begin = time.nanos();
-        screen.title(size + (size == 1 ? " member" : " members") + " with the embedded DCS"
-                + (synchronous ? ", synchronous replication" : ""));
+        screen.title(
+                size
+                        + (size == 1 ? " member" : " members")
+                        + " with the embedded DCS"
+                        + (synchronous ? ", synchronous replication" : ""));
         cluster.start();
         screen.await("a primary accepts writes", PATIENCE, () -> cluster.primary().isPresent());
-        try (AcknowledgedWrites writer = new AcknowledgedWrites(cluster.members(), WRITE_PAUSE, WRITE_PAUSE)) {
+        try (AcknowledgedWrites writer =
+                new AcknowledgedWrites(cluster.members(), WRITE_PAUSE, WRITE_PAUSE)) {
             screen.await("first write acknowledged", PATIENCE, () -> writer.count() > 0);
             whole();
-            screen.say("time since the start: " + Screen.seconds(Duration.ofNanos(time.nanos() - begin)));
+            screen.say(
+                    "time since the start: "
+                            + Screen.seconds(Duration.ofNanos(time.nanos() - begin)));
             show();
 
             screen.title("continuous writes");
             long from = time.nanos();
             int before = writer.count();
-            screen.await("100 more writes acknowledged", PATIENCE, () -> writer.count() >= before + 100);
+            screen.await(
+                    "100 more writes acknowledged", PATIENCE, () -> writer.count() >= before + 100);
             screen.say("longest write gap: " + writer.longestGapSince(from).toMillis() + " ms");
 
             postmasterKilled(writer);
@@ -133,11 +150,20 @@ public final class Demo {
         }
     }
 
-    private void postmasterKilled(AcknowledgedWrites writer) throws IOException, InterruptedException {
+    private void postmasterKilled(AcknowledgedWrites writer)
+            throws IOException, InterruptedException {
         Member primary = primary();
-        Result result = event("the primary's postmaster is killed (kill -9)", "killed postmaster", writer, primary::killPostmaster);
+        Result result =
+                event(
+                        "the primary's postmaster is killed (kill -9)",
+                        "killed postmaster",
+                        writer,
+                        primary::killPostmaster);
         boolean same = primary().name().equals(primary.name());
-        screen.say(same ? primary.name() + " recovered and is primary again" : primary().name() + " took over");
+        screen.say(
+                same
+                        ? primary.name() + " recovered and is primary again"
+                        : primary().name() + " took over");
         limit(result, GAP_MAX);
         whole();
         show();
@@ -145,8 +171,12 @@ public final class Demo {
 
     private void hostLost(AcknowledgedWrites writer) throws IOException, InterruptedException {
         Member primary = primary();
-        Result result = event(
-                "the primary's host dies (agent and PostgreSQL killed at once)", "lost host", writer, primary::killHost);
+        Result result =
+                event(
+                        "the primary's host dies (agent and PostgreSQL killed at once)",
+                        "lost host",
+                        writer,
+                        primary::killHost);
         screen.say(primary().name() + " took over");
         if (primary().name().equals(primary.name())) {
             throw new StepFailed("the dead member is still listed as the primary");
@@ -158,25 +188,41 @@ public final class Demo {
         long from = time.nanos();
         primary.start();
         whole();
-        screen.say("longest write gap meanwhile: " + writer.longestGapSince(from).toMillis() + " ms");
+        screen.say(
+                "longest write gap meanwhile: " + writer.longestGapSince(from).toMillis() + " ms");
         show();
     }
 
     private void switchedOver(AcknowledgedWrites writer) throws IOException, InterruptedException {
         Member primary = primary();
-        Member next = (synchronous ? cluster.synchronousStandbys() : cluster.asynchronousStandbys())
-                .stream().findFirst().orElseThrow(() -> new StepFailed("no standby can take over"));
-        Result result = event(
-                "planned switchover from " + primary.name() + " to " + next.name(),
-                "switchover",
-                writer,
-                () -> screen.say(cluster.ctl(
-                                "--strict-exit", "switchover", "--leader", primary.name(), "--candidate", next.name(), "--force")
-                        .lines()
-                        .filter(line -> line.contains(" over "))
-                        .findFirst()
-                        .orElse("done")));
-        screen.await(next.name() + " is the primary", PATIENCE, () -> cluster.primary().filter(m -> m == next).isPresent());
+        Member next =
+                (synchronous ? cluster.synchronousStandbys() : cluster.asynchronousStandbys())
+                        .stream()
+                                .findFirst()
+                                .orElseThrow(() -> new StepFailed("no standby can take over"));
+        Result result =
+                event(
+                        "planned switchover from " + primary.name() + " to " + next.name(),
+                        "switchover",
+                        writer,
+                        () ->
+                                screen.say(
+                                        cluster.ctl(
+                                                        "--strict-exit",
+                                                        "switchover",
+                                                        "--leader",
+                                                        primary.name(),
+                                                        "--candidate",
+                                                        next.name(),
+                                                        "--force")
+                                                .lines()
+                                                .filter(line -> line.contains(" over "))
+                                                .findFirst()
+                                                .orElse("done")));
+        screen.await(
+                next.name() + " is the primary",
+                PATIENCE,
+                () -> cluster.primary().filter(m -> m == next).isPresent());
         limit(result, GAP_MAX);
         if (result.lost() > 0) {
             failures.add("a planned switchover lost " + result.lost() + " acknowledged writes");
@@ -193,22 +239,43 @@ public final class Demo {
         int before = writer.connections();
         long from = time.nanos();
         event.happen();
-        screen.await("writes are acknowledged again", PATIENCE, () -> writer.connections() > before);
+        screen.await(
+                "writes are acknowledged again", PATIENCE, () -> writer.connections() > before);
         int count = writer.count();
-        screen.await("writes continue", PATIENCE, () -> writer.count() > count + 20 && cluster.primary().isPresent());
-        Result result = new Result(step, writer.longestGapSince(from), Math.max(0, writer.lost().size() - lostEarlier));
+        screen.await(
+                "writes continue",
+                PATIENCE,
+                () -> writer.count() > count + 20 && cluster.primary().isPresent());
+        Result result =
+                new Result(
+                        step,
+                        writer.longestGapSince(from),
+                        Math.max(0, writer.lost().size() - lostEarlier));
         results.add(result);
-        screen.say("write gap: " + result.gap().toMillis() + " ms; acknowledged writes lost: " + result.lost());
+        screen.say(
+                "write gap: "
+                        + result.gap().toMillis()
+                        + " ms; acknowledged writes lost: "
+                        + result.lost());
         if (synchronous && result.lost() > 0) {
-            failures.add(step + ": " + result.lost() + " acknowledged writes were lost in synchronous mode");
+            failures.add(
+                    step
+                            + ": "
+                            + result.lost()
+                            + " acknowledged writes were lost in synchronous mode");
         }
         return result;
     }
 
     private void limit(Result result, Duration gapMax) {
         if (result.gap().compareTo(gapMax) > 0) {
-            failures.add(result.step() + ": the write gap of " + result.gap().toMillis() + " ms is above "
-                    + gapMax.toMillis() + " ms");
+            failures.add(
+                    result.step()
+                            + ": the write gap of "
+                            + result.gap().toMillis()
+                            + " ms is above "
+                            + gapMax.toMillis()
+                            + " ms");
         }
     }
 
@@ -220,13 +287,17 @@ public final class Demo {
                     PATIENCE,
                     () -> cluster.streaming() == size - 1);
             if (synchronous) {
-                screen.await("a standby is synchronous", PATIENCE, () -> !cluster.synchronousStandbys().isEmpty());
+                screen.await(
+                        "a standby is synchronous",
+                        PATIENCE,
+                        () -> !cluster.synchronousStandbys().isEmpty());
             }
         }
     }
 
     private Member primary() {
-        return cluster.primary().orElseThrow(() -> new StepFailed("no member reports that it is the primary"));
+        return cluster.primary()
+                .orElseThrow(() -> new StepFailed("no member reports that it is the primary"));
     }
 
     private void show() throws IOException, InterruptedException {
@@ -238,22 +309,49 @@ public final class Demo {
         screen.title("summary");
         System.out.printf("   %-20s %10s %14s%n", "", "write gap", "lost writes");
         for (Result result : results) {
-            System.out.printf("   %-20s %7d ms %14d%n", result.step(), result.gap().toMillis(), result.lost());
+            System.out.printf(
+                    "   %-20s %7d ms %14d%n",
+                    result.step(), result.gap().toMillis(), result.lost());
         }
-        screen.say(writer.count() + " writes were acknowledged, of which " + writer.lost().size() + " are missing now");
+        screen.say(
+                writer.count()
+                        + " writes were acknowledged, of which "
+                        + writer.lost().size()
+                        + " are missing now");
     }
 
     private void showConnection() throws IOException {
         String hosts = String.join(",", cluster.members().stream().map(_ -> "127.0.0.1").toList());
-        String ports = String.join(
-                ",", cluster.members().stream().map(m -> Integer.toString(m.postgresPort())).toList());
-        Path passwords = PrivateFiles.write(folder.resolve("password"), passwordLine(Account.APPLICATION) + passwordLine(Account.SUPERUSER));
+        String ports =
+                String.join(
+                        ",",
+                        cluster.members().stream()
+                                .map(m -> Integer.toString(m.postgresPort()))
+                                .toList());
+        Path passwords =
+                PrivateFiles.write(
+                        folder.resolve("password"),
+                        passwordLine(Account.APPLICATION) + passwordLine(Account.SUPERUSER));
         screen.title("the cluster keeps running");
-        screen.say("PGPASSFILE=" + passwords + " psql 'host=" + hosts + " port=" + ports
-                + " user=app dbname=postgres target_session_attrs=read-write'");
+        screen.say(
+                "PGPASSFILE="
+                        + passwords
+                        + " psql 'host="
+                        + hosts
+                        + " port="
+                        + ports
+                        + " user=app dbname=postgres target_session_attrs=read-write'");
         Member first = cluster.members().getFirst();
-        screen.say("as superuser, on " + first.name() + ": PGPASSFILE=" + passwords + " psql -h " + first.folder() + " -p "
-                + first.postgresPort() + " -U postgres");
+        screen.say(
+                "as superuser, on "
+                        + first.name()
+                        + ": PGPASSFILE="
+                        + passwords
+                        + " psql -h "
+                        + first.folder()
+                        + " -p "
+                        + first.postgresPort()
+                        + " -U postgres");
         screen.say("configuration and logs: " + folder);
         screen.say("to stop it: ./demo --stop " + folder);
     }

@@ -17,7 +17,12 @@ import java.util.Optional;
 ///
 /// @param server the etcd server; empty with the embedded DCS
 /// @param kinds the faults that may be injected
-record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore> server, List<Fault.Kind> kinds) {
+record Arena(
+        Cluster cluster,
+        Network network,
+        Clocks clocks,
+        Optional<EtcdStore> server,
+        List<Fault.Kind> kinds) {
 
     static final int SIZE = 3;
 
@@ -27,7 +32,8 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
     static Arena build(Folders folders, Flags flags) throws IOException, InterruptedException {
         List<Fault.Kind> kinds = Fault.Kind.of(means(flags), flags.list("only"));
         Optional<String> etcd = flags.value("etcd");
-        Clocks clocks = new Clocks(flags.value("clock").orElse(""), folders.root().resolve("clocks"));
+        Clocks clocks =
+                new Clocks(flags.value("clock").orElse(""), folders.root().resolve("clocks"));
         Network network = Network.of(SIZE + (etcd.isPresent() ? 1 : 0), flags.has("divided"));
         try {
             List<Host> hosts = new ArrayList<>();
@@ -39,11 +45,22 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
             Optional<EtcdStore> server = Optional.empty();
             if (etcd.isPresent()) {
                 Path own = Files.createDirectories(folders.root().resolve("store"));
-                server = Optional.of(new EtcdStore(own, etcd.get(), network.host(SIZE, flags.words("as"))));
+                server =
+                        Optional.of(
+                                new EtcdStore(
+                                        own, etcd.get(), network.host(SIZE, flags.words("as"))));
             }
-            Arena arena = new Arena(cluster(folders, flags, hosts, server), network, clocks, server, kinds);
+            Arena arena =
+                    new Arena(
+                            cluster(folders, flags, hosts, server), network, clocks, server, kinds);
             if (flags.value("owner").isPresent()) {
-                new ProcessBuilder("chown", "-R", flags.value("owner").get() + ":", folders.root().toString()).start().waitFor();
+                new ProcessBuilder(
+                                "chown",
+                                "-R",
+                                flags.value("owner").get() + ":",
+                                folders.root().toString())
+                        .start()
+                        .waitFor();
             }
             return arena;
         } catch (IOException e) {
@@ -52,14 +69,19 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
         }
     }
 
-    private static Cluster cluster(Folders folders, Flags flags, List<Host> hosts, Optional<EtcdStore> server)
+    private static Cluster cluster(
+            Folders folders, Flags flags, List<Host> hosts, Optional<EtcdStore> server)
             throws IOException {
-        ClusterBuilder builder = new ClusterBuilder(folders.root(), Software.tamada(folders.distribution()), folders.postgresPrograms())
-                .hosts(hosts)
-                .timings(Timings.FAST)
-                .dynamic("synchronous_mode: " + flags.value("mode").orElse("false"))
-                .dynamic("failsafe_mode: " + flags.value("failsafe").orElse("false"))
-                .settings("lease_guard: " + (flags.has("unguarded") ? "off" : "required"));
+        ClusterBuilder builder =
+                new ClusterBuilder(
+                                folders.root(),
+                                Software.tamada(folders.distribution()),
+                                folders.postgresPrograms())
+                        .hosts(hosts)
+                        .timings(Timings.FAST)
+                        .dynamic("synchronous_mode: " + flags.value("mode").orElse("false"))
+                        .dynamic("failsafe_mode: " + flags.value("failsafe").orElse("false"))
+                        .settings("lease_guard: " + (flags.has("unguarded") ? "off" : "required"));
         server.ifPresent(builder::dcs);
         return builder.build();
     }
@@ -83,10 +105,18 @@ record Arena(Cluster cluster, Network network, Clocks clocks, Optional<EtcdStore
 
     /// Describes the setup for the report.
     String title(Flags flags) {
-        return SIZE + " members, " + (server.isPresent() ? "etcd" : "embedded DCS") + ", ttl " + Timings.FAST.ttl()
-                + " s, synchronous_mode " + flags.value("mode").orElse("false") + ", failsafe_mode "
-                + flags.value("failsafe").orElse("false") + ", lease guard "
-                + (flags.has("unguarded") ? "off" : "required") + (flags.has("divided") ? ", network namespaces" : "")
+        return SIZE
+                + " members, "
+                + (server.isPresent() ? "etcd" : "embedded DCS")
+                + ", ttl "
+                + Timings.FAST.ttl()
+                + " s, synchronous_mode "
+                + flags.value("mode").orElse("false")
+                + ", failsafe_mode "
+                + flags.value("failsafe").orElse("false")
+                + ", lease guard "
+                + (flags.has("unguarded") ? "off" : "required")
+                + (flags.has("divided") ? ", network namespaces" : "")
                 + (clocks.canBeStepped() ? ", separate wall clocks" : "");
     }
 

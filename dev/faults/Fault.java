@@ -71,16 +71,20 @@ record Fault(Kind kind, boolean leader, int number, int other, Duration after, D
         /// @param names the fault names; empty for all
         /// @throws IllegalArgumentException if a name is unknown or its fault is unavailable
         static List<Kind> of(Set<Means> means, List<String> names) {
-            List<Kind> possible = Arrays.stream(values())
-                    .filter(kind -> means.containsAll(kind.needs))
-                    .toList();
+            List<Kind> possible =
+                    Arrays.stream(values()).filter(kind -> means.containsAll(kind.needs)).toList();
             if (names.isEmpty()) {
                 return possible;
             }
             for (String name : names) {
                 if (possible.stream().noneMatch(kind -> kind.text.equals(name))) {
-                    throw new IllegalArgumentException("unknown or unavailable fault '" + name + "'; choose from: "
-                            + possible.stream().map(Kind::text).collect(Collectors.joining(", ")));
+                    throw new IllegalArgumentException(
+                            "unknown or unavailable fault '"
+                                    + name
+                                    + "'; choose from: "
+                                    + possible.stream()
+                                            .map(Kind::text)
+                                            .collect(Collectors.joining(", ")));
                 }
             }
             return possible.stream().filter(kind -> names.contains(kind.text)).toList();
@@ -111,6 +115,7 @@ record Fault(Kind kind, boolean leader, int number, int other, Duration after, D
                 number,
                 random.nextInt(1, size),
                 Duration.ofMillis(random.nextInt(AFTER_MILLIS_MAX)),
-                Duration.ofMillis(500 + random.nextInt(LASTING_MILLIS_MAX)).multipliedBy(kind.patience()));
+                Duration.ofMillis(500 + random.nextInt(LASTING_MILLIS_MAX))
+                        .multipliedBy(kind.patience()));
     }
 }

@@ -67,7 +67,9 @@ final class Injector {
             case RESTART_SERVER -> operator("restart", Cluster.SCOPE, victim.name(), "--force");
             case SWITCHOVER -> operator("switchover", "--force");
             case KILL_AGENTS -> {
-                cluster.members().forEach(member -> member.agent().ifPresent(ProcessHandle::destroyForcibly));
+                cluster.members()
+                        .forEach(
+                                member -> member.agent().ifPresent(ProcessHandle::destroyForcibly));
                 yield this::startAll;
             }
             case KILL_MEMBERS -> {
@@ -156,14 +158,18 @@ final class Injector {
         }
     }
 
-    private static Undo freeze(List<ProcessHandle> processes) throws IOException, InterruptedException {
+    private static Undo freeze(List<ProcessHandle> processes)
+            throws IOException, InterruptedException {
         signal("STOP", processes);
         return () -> signal("CONT", processes);
     }
 
-    static void signal(String name, List<ProcessHandle> processes) throws IOException, InterruptedException {
+    static void signal(String name, List<ProcessHandle> processes)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("kill", "-" + name));
-        processes.stream().filter(ProcessHandle::isAlive).forEach(process -> command.add(Long.toString(process.pid())));
+        processes.stream()
+                .filter(ProcessHandle::isAlive)
+                .forEach(process -> command.add(Long.toString(process.pid())));
         if (command.size() > 2) {
             // The exit code is ignored, because a process may have exited in the meantime.
             new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
@@ -172,21 +178,23 @@ final class Injector {
 
     /// Returns one child of the postmaster; empty if it has none.
     private static List<ProcessHandle> backend(Member victim, int which) {
-        List<ProcessHandle> backends = victim.postmaster().stream().flatMap(ProcessHandle::children).toList();
+        List<ProcessHandle> backends =
+                victim.postmaster().stream().flatMap(ProcessHandle::children).toList();
         return backends.isEmpty() ? List.of() : List.of(backends.get(which % backends.size()));
     }
 
     /// Runs a `tamadactl` command in the background, without waiting for its result.
     private Undo operator(String... command) {
-        Thread.ofVirtual().start(() -> {
-            try {
-                cluster.ctl(command);
-            } catch (IOException e) {
-                // The cluster may refuse the command during a fault.
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        Thread.ofVirtual()
+                .start(() -> {
+                    try {
+                        cluster.ctl(command);
+                    } catch (IOException e) {
+                        // The cluster may refuse the command during a fault.
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
         return NOTHING;
     }
 
@@ -227,9 +235,13 @@ final class Injector {
     /// Blocks writes to the disk, but not reads. If it is already frozen, the earlier fault thaws
     /// it.
     private static Undo freezeDisk(Path disk) throws IOException, InterruptedException {
-        boolean frozen = new ProcessBuilder("fsfreeze", "--freeze", disk.toString()).start().waitFor() == 0;
+        boolean frozen =
+                new ProcessBuilder("fsfreeze", "--freeze", disk.toString()).start().waitFor() == 0;
         return frozen
-                ? () -> new ProcessBuilder("fsfreeze", "--unfreeze", disk.toString()).start().waitFor()
+                ? () ->
+                        new ProcessBuilder("fsfreeze", "--unfreeze", disk.toString())
+                                .start()
+                                .waitFor()
                 : NOTHING;
     }
 

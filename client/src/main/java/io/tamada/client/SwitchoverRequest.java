@@ -1,12 +1,13 @@
 package io.tamada.client;
 
+import io.tamada.ha.model.Sites;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
 /// A request for a switchover: a planned leader change that loses no commits.
 ///
-/// @param candidate the member to promote; null for the best candidate
+/// @param candidate the member to promote, or a [site][#toSite]; null for the best candidate
 /// @param at the scheduled time; null to switch over immediately
 /// @param maxGap the maximum write downtime before the switchover is cancelled; null for the time
 ///   of the shutdown plus `retry_timeout`
@@ -21,6 +22,11 @@ public record SwitchoverRequest(
     /// Returns a request for an immediate switchover to the given member.
     public static SwitchoverRequest to(String member) {
         return new SwitchoverRequest(member, null, null);
+    }
+
+    /// Returns a request for an immediate switchover to the best member of a site.
+    public static SwitchoverRequest toSite(String site) {
+        return to(Sites.anyIn(site).value());
     }
 
     /// Returns a copy that is scheduled for the given time.

@@ -82,6 +82,11 @@ final class AgentSettings {
                         .with(Effect.RESTART)
                         .env("NAMESPACE"),
                 local(
+                                "site",
+                                TEXT,
+                                "The member's [site](replication.md#sites), such as its data center.")
+                        .env("SITE"),
+                local(
                                 "thread_pool_size",
                                 number(0, 100_000),
                                 "Accepted for Patroni compatibility and ignored: threads are not pooled.")

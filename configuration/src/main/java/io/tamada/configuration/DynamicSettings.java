@@ -94,6 +94,22 @@ final class DynamicSettings {
                                     "Number of synchronous standbys.")
                             .or("1"),
                     dynamic(
+                                    "synchronous_standby_timeout",
+                                    number(0, Integer.MAX_VALUE),
+                                    "Seconds for which commits wait for a synchronous standby that acknowledges nothing, before a standby that has the WAL replaces it. 0 disables this.")
+                            .or("2"),
+                    dynamic(
+                                    "synchronous_cross_site",
+                                    choice(
+                                            "any",
+                                            "prefer_local",
+                                            "prefer_remote",
+                                            "local_only",
+                                            "remote_only",
+                                            "balanced"),
+                                    "The sites from which the primary takes its synchronous standbys.")
+                            .or("any"),
+                    dynamic(
                                     "failsafe_mode",
                                     choice(
                                             "on", "true", "yes", "1", "off", "false", "no", "0",

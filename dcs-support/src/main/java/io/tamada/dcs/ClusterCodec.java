@@ -6,7 +6,9 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.Collection;
@@ -43,13 +45,18 @@ public final class ClusterCodec {
     private static Map<String, Object> status(ClusterStatus status) {
         Map<String, Object> out = new LinkedHashMap<>();
         out.put("optime", status.optime().value());
-        if (!status.slots().isEmpty()) {
+        Map<String, Lsn> positions = Sites.withCurrent(status, null).slots();
+        if (!positions.isEmpty()) {
             Map<String, Object> slots = new LinkedHashMap<>();
-            status.slots().forEach((name, position) -> slots.put(name, position.value()));
+            positions.forEach((name, position) -> slots.put(name, position.value()));
             out.put("slots", slots);
         }
         if (!status.retainSlots().isEmpty()) {
             out.put("retain_slots", status.retainSlots());
+        }
+        String site = Sites.current(status);
+        if (site != null) {
+            out.put("current_site", site);
         }
         if (status.lineage().isKnown()) {
             out.put("lineage", status.lineage().toString());

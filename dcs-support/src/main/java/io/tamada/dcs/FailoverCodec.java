@@ -6,6 +6,7 @@ import io.tamada.ha.model.FailoverRequest.Failover;
 import io.tamada.ha.model.FailoverRequest.Schedule;
 import io.tamada.ha.model.FailoverRequest.Switchover;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Sites;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,9 @@ final class FailoverCodec {
             case Failover(MemberName candidate) -> out.put("member", candidate.value());
             case Switchover(MemberName leader, MemberName candidate, Schedule at, Duration gap) -> {
                 out.put("leader", leader.value());
-                if (candidate != null) {
+                if (request.site() != null) {
+                    out.put("site", request.site());
+                } else if (candidate != null) {
                     out.put("member", candidate.value());
                 }
                 if (at != null) {
@@ -71,6 +74,10 @@ final class FailoverCodec {
     private static @Nullable FailoverRequest decode(Fields in) {
         MemberName leader = ClusterCodec.name(in.text("leader"));
         MemberName candidate = ClusterCodec.name(in.text("member"));
+        String site = in.word("site");
+        if (candidate == null && leader != null && site != null) {
+            candidate = Sites.anyIn(site);
+        }
         String at = in.text("scheduled_at");
         Schedule schedule =
                 at == null || at.isBlank()

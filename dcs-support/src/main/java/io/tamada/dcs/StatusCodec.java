@@ -5,6 +5,7 @@ import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Timeline;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +36,14 @@ final class StatusCodec {
         Lsn optime = in.position("optime");
         Map<?, ?> slots = in.object("slots");
         List<?> retained = in.list("retain_slots");
-        return new ClusterStatus(
-                optime == null ? Lsn.ZERO : optime,
-                slots == null ? Map.of() : positions(in, slots),
-                retained == null ? Set.of() : names(in, retained),
-                Lineage.parse(in.text("lineage")),
-                reservation(in));
+        return Sites.withCurrent(
+                new ClusterStatus(
+                        optime == null ? Lsn.ZERO : optime,
+                        slots == null ? Map.of() : positions(in, slots),
+                        retained == null ? Set.of() : names(in, retained),
+                        Lineage.parse(in.text("lineage")),
+                        reservation(in)),
+                in.word("current_site"));
     }
 
     private static ClusterStatus.@Nullable Reservation reservation(Fields in) {

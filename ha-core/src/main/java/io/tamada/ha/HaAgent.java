@@ -59,6 +59,16 @@ public final class HaAgent implements HaNode, AutoCloseable {
         engine.reload(member);
     }
 
+    /// Sets the member's site, from the next HA cycle on; null for none.
+    public void useSite(@Nullable String site) {
+        engine.useSite(site);
+    }
+
+    @Override
+    public @Nullable String site() {
+        return engine.site();
+    }
+
     /// Terminates the agent without changing PostgreSQL or the DCS, as if the process had been
     /// killed. A primary keeps accepting writes unless a watchdog stops it.
     ///

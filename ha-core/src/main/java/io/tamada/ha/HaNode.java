@@ -89,4 +89,9 @@ public interface HaNode {
         /// This member is bound by a consent or vote that it gave to another member.
         record Bound(String reason) implements FailsafeReply {}
     }
+
+    /// Returns the member's site; null for none.
+    default @Nullable String site() {
+        return null;
+    }
 }

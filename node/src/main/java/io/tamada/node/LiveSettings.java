@@ -17,6 +17,7 @@ import io.tamada.pg.PostgresSettings;
 import io.tamada.rest.RestSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,10 @@ final class LiveSettings {
     synchronized void use(LocalConfiguration changed) {
         given = changed;
         local = UpgradedPrograms.applied(changed);
+        HaAgent running = agent;
+        if (running != null) {
+            running.useSite(site());
+        }
     }
 
     /// Called when a major upgrade or its rollback may have replaced the data.
@@ -85,6 +90,12 @@ final class LiveSettings {
     /// Sets the agent to notify when the dynamic configuration changes the member settings.
     void follow(HaAgent running) {
         agent = running;
+        running.useSite(site());
+    }
+
+    private @Nullable String site() {
+        String site = Objects.toString(given.document().at("site"), "");
+        return site.isBlank() ? null : site;
     }
 
     /// Returns the PostgreSQL settings for a dynamic configuration.

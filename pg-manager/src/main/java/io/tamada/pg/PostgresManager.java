@@ -36,6 +36,7 @@ import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
+import io.tamada.pg.health.StandbyWatch;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.ServerRecord;
@@ -94,6 +95,7 @@ public final class PostgresManager implements PostgresControl {
     private final ServerRuntimeState memory = new ServerRuntimeState();
     private final KeptSession session = new KeptSession(this::openSession);
     private final Changes changes = new Changes();
+    private final StandbyWatch standbys = new StandbyWatch(session, changes);
     private final Callbacks callbacks = new Callbacks(runner);
     private final StorageProbe storage;
     private final MissingWalDetector walDetector;
@@ -336,6 +338,7 @@ public final class PostgresManager implements PostgresControl {
             readBack.reloaded();
         }
         health.update(seen);
+        standbys.update(seen, memory.ordered.cluster());
         readBack.update(now, seen);
         delivery.update(now, seen);
         return seen;
@@ -369,6 +372,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public DataFacts dataFacts() {
         return dataFacts;
+    }
+
+    @Override
+    public boolean commitsWait() {
+        return standbys.commitsWait();
     }
 
     @Override
@@ -572,6 +580,7 @@ public final class PostgresManager implements PostgresControl {
     public void close() {
         configuration.close();
         delivery.close();
+        standbys.close();
         storage.close();
         changes.close();
         checkpoint.close();

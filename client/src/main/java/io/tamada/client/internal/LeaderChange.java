@@ -14,6 +14,7 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Versioned;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,6 +66,25 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return names;
     }
 
+    /// The same within a site; null for all.
+    public List<String> candidates(String action, @Nullable String site) {
+        List<String> names =
+                candidates(action).stream()
+                        .filter(name ->
+                                site == null
+                                        || site.equals(Sites.of(view.view(), MemberName.of(name))))
+                        .toList();
+        if (names.isEmpty()) {
+            throw new InvalidRequest(
+                    "No candidates found to %s to in site %s".formatted(action, site));
+        }
+        return names;
+    }
+
+    private static @Nullable String site(SwitchoverRequest request) {
+        return request.candidate() == null ? null : Sites.named(request.candidate());
+    }
+
     /// @param name null for any
     public void requireCandidate(String action, @Nullable String name) {
         List<String> candidates = candidates(action);
@@ -89,7 +109,17 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         if (gap != null) {
             requireTamada(access.facts(leader));
         }
-        requireCandidate("switchover", request.candidate());
+        if (site(request) == null) {
+            requireCandidate("switchover", request.candidate());
+        } else {
+            var _ = candidates("switchover", site(request));
+            // A leader that does not know sites would switch over to any member.
+            if (leader.site() == null) {
+                throw new InvalidRequest(
+                        "The leader %s has no site; name a candidate instead"
+                                .formatted(leader.name()));
+            }
+        }
         if (request.at() != null && view.settings().paused()) {
             throw new InvalidRequest("Can't schedule switchover in the paused state");
         }
@@ -112,9 +142,11 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     public SwitchoverCheck check(SwitchoverRequest request) {
         validate(request);
-        MemberName successor = successor(request);
+        String site = site(request);
+        MemberName successor = site == null ? successor(request) : null;
         List<MemberStatus> asked =
                 view.members().stream()
+                        .filter(m -> site == null || site.equals(m.site()))
                         .filter(m ->
                                 !view.isLeader(m)
                                         && (successor == null || m.name().equals(successor)))
@@ -139,7 +171,10 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         OffsetDateTime at = request.at();
         Duration gap = request.maxGap();
         Map<String, Object> body = new LinkedHashMap<>();
-        if (request.candidate() != null) {
+        String site = site(request);
+        if (site != null) {
+            body.put("site", site);
+        } else if (request.candidate() != null) {
             body.put("candidate", request.candidate());
         }
         body.put("leader", leader.name().value());

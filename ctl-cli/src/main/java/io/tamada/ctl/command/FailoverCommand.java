@@ -36,6 +36,12 @@ final class FailoverCommand extends CtlCommand {
     @Option(names = "--candidate", paramLabel = "NAME", description = "Member to promote.")
     private @Nullable String candidate;
 
+    @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "Offer only the members of this site as candidates.")
+    private @Nullable String site;
+
     @Option(names = "--force", description = "Do not ask for confirmation.")
     private boolean force;
 
@@ -46,7 +52,7 @@ final class FailoverCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         RoleTransfer transfer = RoleTransfer.begin(ctl, "failover", cluster, group, force);
-        String to = transfer.candidate(candidate, !force);
+        String to = transfer.candidate(candidate, site, !force);
         if (to == null) {
             throw new CtlError("Failover could be performed only to a specific candidate");
         }

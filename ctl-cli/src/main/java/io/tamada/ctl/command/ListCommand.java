@@ -36,6 +36,12 @@ final class ListCommand extends CtlCommand {
     private @Nullable Integer group;
 
     @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "Show only the members of this site.")
+    private @Nullable String site;
+
+    @Option(
             names = {"-e", "--extended"},
             description = "Show the restart and tag columns even if they are empty.")
     private boolean extended;
@@ -66,7 +72,8 @@ final class ListCommand extends CtlCommand {
     }
 
     private String text(MemberTable table) {
-        return format.render(table.table(false, extended, format.isPretty()), table.header(), true);
+        return format.render(
+                table.table(false, extended, format.isPretty(), site), table.header(), true);
     }
 
     /// Reads and prints each cluster once. The table does not wait for the members, which the

@@ -47,9 +47,9 @@ record RoleTransfer(Ctl ctl, String action, ClusterDcs cluster, GroupView view) 
     }
 
     /// The given or prompted candidate; null for any.
-    @Nullable String candidate(@Nullable String given, boolean mayAsk) {
+    @Nullable String candidate(@Nullable String given, @Nullable String site, boolean mayAsk) {
         String shown =
-                change().candidates(action).stream()
+                change().candidates(action, given == null ? site : null).stream()
                         .map(n -> "'" + n + "'")
                         .collect(Collectors.joining(", ", "[", "]"));
         String answer =

@@ -54,6 +54,12 @@ final class SwitchoverCommand extends CtlCommand {
     private @Nullable String candidate;
 
     @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "Promote the best member of this site, instead of --candidate.")
+    private @Nullable String site;
+
+    @Option(
             names = "--scheduled",
             paramLabel = "TIME",
             description = "Scheduled time in ISO 8601; local time if it has no time zone.")
@@ -83,13 +89,19 @@ final class SwitchoverCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        if (site != null && candidate != null) {
+            throw new CtlError("--site and --candidate exclude each other");
+        }
         Duration gap = maxGap == null ? null : TimeText.span(maxGap);
         RoleTransfer transfer =
                 RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
         LeaderChange change = transfer.change();
         MemberName current = change.leader().name();
         confirmLeader(transfer, current);
-        String to = transfer.candidate(candidate, !force && !dryRun);
+        String to =
+                site != null
+                        ? SwitchoverRequest.toSite(site).candidate()
+                        : transfer.candidate(candidate, null, !force && !dryRun);
         if (dryRun) {
             return show(current, change.check(new SwitchoverRequest(to, null, gap)));
         }

@@ -39,10 +39,16 @@ public record MemberTable(
     /// @param extended includes empty columns
     /// @param pretty shortens values that would make the table too wide
     public Table table(boolean topology, boolean extended, boolean pretty) {
+        return table(topology, extended, pretty, null);
+    }
+
+    /// The same for the members of one site; null for all.
+    public Table table(boolean topology, boolean extended, boolean pretty, @Nullable String site) {
         List<Table.Column> columns =
                 List.of(
                         Table.Column.left("Cluster"),
                         Table.Column.right("Group"),
+                        Table.Column.left("Site"),
                         Table.Column.left("Member"),
                         Table.Column.left("Host"),
                         Table.Column.left("Role"),
@@ -60,11 +66,21 @@ public record MemberTable(
         boolean ports = portsAreNeeded();
         for (GroupView view : groups) {
             for (Topology.Placed placed : topology ? Topology.of(view) : Topology.flat(view)) {
-                rows.add(row(view, placed, ports, pretty, topology));
+                if (site == null || site.equals(placed.member().site())) {
+                    rows.add(row(view, placed, ports, pretty, topology));
+                }
             }
         }
         Table full = new Table(columns, rows);
         List<String> dropped = new ArrayList<>();
+        if (groups.stream()
+                        .flatMap(g -> g.members().stream())
+                        .map(MemberStatus::site)
+                        .distinct()
+                        .count()
+                < 2) {
+            dropped.add("Site");
+        }
         if (!citus) {
             dropped.add("Group");
         }
@@ -96,6 +112,7 @@ public record MemberTable(
         return List.of(
                 cluster,
                 view.group() == null ? "" : view.group(),
+                Objects.toString(m.site(), ""),
                 placed.shownName(),
                 host,
                 title(view.role(m)),

@@ -25,7 +25,7 @@ record Layout(String prefix, boolean endpoints) {
 
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
-            List.of("leader", "member", "scheduled_at", "max_gap");
+            List.of("leader", "member", "scheduled_at", "max_gap", "site");
     private static final List<String> STATUS =
             List.of(
                     "optime",
@@ -33,7 +33,8 @@ record Layout(String prefix, boolean endpoints) {
                     "retain_slots",
                     "lineage",
                     "reserved_timeline",
-                    "reserved_by");
+                    "reserved_by",
+                    "current_site");
 
     /// The object that holds an entry.
     String object(DcsKey.Single key) {

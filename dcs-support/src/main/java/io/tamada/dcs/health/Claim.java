@@ -2,6 +2,8 @@ package io.tamada.dcs.health;
 
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Sites;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,35 +20,64 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
     /// @param voters the servers of an embedded DCS; null for another DCS
     public static List<Claim> all(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         ClusterHealth health = ClusterHealth.of(facts, voters);
-        return List.of(
-                commitsSurvive(facts),
-                dcsSurvives(facts, voters),
-                checked(
-                        health,
-                        facts,
-                        "commits_complete",
-                        "pg_stat_replication and pg_stat_activity",
-                        "commits_blocked",
-                        "commits_waiting"),
-                checked(
-                        health,
-                        facts,
-                        "no_archive_backlog",
-                        "pg_stat_archiver and archive_status",
-                        "archiving_failed",
-                        "wal_not_archived"),
-                checked(
-                        health,
-                        facts,
-                        "no_slot_backlog",
-                        "pg_replication_slots",
-                        "slot_retains_wal"),
-                checked(
-                        health,
-                        facts,
-                        "no_expired_certificate",
-                        "the served and the configured certificates",
-                        "certificate_expired"));
+        List<Claim> claims =
+                new ArrayList<>(
+                        List.of(
+                                commitsSurvive(facts),
+                                dcsSurvives(facts, voters),
+                                checked(
+                                        health,
+                                        facts,
+                                        "commits_complete",
+                                        "pg_stat_replication and pg_stat_activity",
+                                        "commits_blocked",
+                                        "commits_waiting"),
+                                checked(
+                                        health,
+                                        facts,
+                                        "no_archive_backlog",
+                                        "pg_stat_archiver and archive_status",
+                                        "archiving_failed",
+                                        "wal_not_archived"),
+                                checked(
+                                        health,
+                                        facts,
+                                        "no_slot_backlog",
+                                        "pg_replication_slots",
+                                        "slot_retains_wal"),
+                                checked(
+                                        health,
+                                        facts,
+                                        "no_expired_certificate",
+                                        "the served and the configured certificates",
+                                        "certificate_expired")));
+        MemberName leader = facts.view().leaderName();
+        String site = leader == null ? null : Sites.of(facts.view(), leader);
+        if (site != null && !facts.settings().isStandbyCluster()) {
+            claims.add(commitsSurviveSite(facts, site));
+        }
+        return List.copyOf(claims);
+    }
+
+    /// A standby without a site counts as one in the leader's.
+    private static Claim commitsSurviveSite(HealthFacts facts, String site) {
+        String id = "commits_survive_site_loss";
+        Claim failover = commitsSurvive(facts);
+        if (!failover.isProven()) {
+            return new Claim(id, failover.holds, failover.observation);
+        }
+        var sync = facts.view().sync().value();
+        int needed = sync.standbys().size() - sync.quorum();
+        long local =
+                sync.standbys().stream()
+                        .map(name -> Sites.of(facts.view(), name))
+                        .filter(other -> other == null || other.equals(site))
+                        .count();
+        return new Claim(
+                id,
+                local < needed,
+                "a commit needs %d of the standbys in /sync, of which %d would be lost with site %s"
+                        .formatted(needed, local, site));
     }
 
     /// Whether the claim was observed to be true.

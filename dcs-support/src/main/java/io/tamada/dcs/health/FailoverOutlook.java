@@ -7,8 +7,10 @@ import io.tamada.ha.health.Objection.Reason;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.Sites;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,12 +96,20 @@ public record FailoverOutlook(
         }
         return new FailoverOutlook(
                 eligible.entrySet().stream()
-                        .sorted(Map.Entry.comparingByValue(Eligibility.BEST_FIRST))
+                        .sorted(bestFirst(facts))
                         .map(Map.Entry::getKey)
                         .toList(),
                 !Claim.commitsSurvive(facts).isProven(),
                 "",
                 objections);
+    }
+
+    /// The order of an election: WAL position, site, priority.
+    private static Comparator<Map.Entry<String, Answered>> bestFirst(HealthFacts facts) {
+        return Comparator.comparing((Map.Entry<String, Answered> e) -> e.getValue().position())
+                .thenComparingInt(e -> Sites.rank(facts.view(), MemberName.of(e.getKey()), null))
+                .reversed()
+                .thenComparing(Map.Entry.comparingByValue(Eligibility.BEST_FIRST));
     }
 
     /// Returns what keeps every member from being promoted; empty if nothing does.

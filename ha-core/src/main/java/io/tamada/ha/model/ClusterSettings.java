@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,23 @@ public record ClusterSettings(
         return standbyCluster != null;
     }
 
+    /// Returns `synchronous_standby_timeout`; zero if a standby is not replaced for that reason.
+    public Duration synchronousStandbyTimeout() {
+        return new Reader(document).standbyTimeout();
+    }
+
+    public CrossSiteMode crossSite() {
+        return new Reader(document).crossSite();
+    }
+
     /// Parses a configuration document. Never fails.
     public static ClusterSettings of(ConfigDocument document) {
         Reader r = new Reader(document);
         HaTimings.Adjusted timings = r.timings();
         r.problems.addAll(timings.notes());
+        // These are read on demand, and here only for their problems.
+        var _ = r.standbyTimeout();
+        var _ = r.crossSite();
         StandbyCluster standby = StandbyCluster.of(document.section("standby_cluster"));
         return new ClusterSettings(
                 document,
@@ -179,6 +192,24 @@ public record ClusterSettings(
             return quorum
                     ? new ReplicationMode.Quorum(count, strict)
                     : new ReplicationMode.Priority(count, strict);
+        }
+
+        Duration standbyTimeout() {
+            return seconds(2, "synchronous_standby_timeout");
+        }
+
+        CrossSiteMode crossSite() {
+            Object raw = Objects.requireNonNullElse(document.at("synchronous_cross_site"), "any");
+            for (CrossSiteMode mode : CrossSiteMode.values()) {
+                if (mode.name().equalsIgnoreCase(raw.toString())) {
+                    return mode;
+                }
+            }
+            problems.add(
+                    "synchronous_cross_site: "
+                            + raw
+                            + " is not one of any, prefer_local, prefer_remote, local_only, remote_only, balanced: using any");
+            return CrossSiteMode.ANY;
         }
 
         FailsafeMode failsafe() {

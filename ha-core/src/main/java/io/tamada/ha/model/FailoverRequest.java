@@ -12,6 +12,7 @@ public sealed interface FailoverRequest {
 
     /// Move the leader role from `leader` to `candidate`, or to the best candidate.
     ///
+    /// @param candidate a member, [any member of a site][Sites#anyIn], or null for the best
     /// @param scheduledAt null for an immediate switchover
     /// @param maxGap how long clients may wait for the candidate to receive all WAL before the old
     ///   leader resumes; null for the duration of the shutdown plus `retry_timeout`
@@ -33,10 +34,18 @@ public sealed interface FailoverRequest {
     /// @param instant null if the text is not a valid timestamp
     record Schedule(String text, @Nullable Instant instant) {}
 
+    /// Returns the site to which a switchover goes; null unless it names one.
+    default @Nullable String site() {
+        return this instanceof Switchover(_, MemberName to, _, _) && to != null
+                ? Sites.named(to.value())
+                : null;
+    }
+
+    /// Returns the member that the request names; null for none.
     default @Nullable MemberName target() {
         return switch (this) {
             case Failover(MemberName to) -> to;
-            case Switchover(_, MemberName to, _, _) -> to;
+            case Switchover(_, MemberName to, _, _) -> site() == null ? to : null;
         };
     }
 }

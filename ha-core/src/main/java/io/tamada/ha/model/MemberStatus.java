@@ -51,6 +51,9 @@ public record MemberStatus(
     /// The field name for [#software].
     public static final String SOFTWARE = "software";
 
+    /// The field name for [#site].
+    public static final String SITE = "site";
+
     /// The field name for [#alarm].
     public static final String ALARM = "alarm";
 
@@ -152,6 +155,11 @@ public record MemberStatus(
     /// Returns the name and version of the member's agent; null for Patroni.
     public @Nullable String software() {
         return extra.at(SOFTWARE) instanceof String text ? text : null;
+    }
+
+    /// Returns the member's site; null for none.
+    public @Nullable String site() {
+        return extra.at(SITE) instanceof String text && !text.isBlank() ? text : null;
     }
 
     public boolean isRunning() {

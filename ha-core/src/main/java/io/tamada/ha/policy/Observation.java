@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// @param data other properties of the data directory
 /// @param origin what is stored with the data about its timeline; null for nothing
 /// @param upgrade the state of a major upgrade
+/// @param site the site of the local member; null for none
+/// @param commitsWait whether commits are known to wait for a synchronous standby
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
@@ -63,6 +65,8 @@ public record Observation(
         DataFacts data,
         @Nullable TimelineOrigin origin,
         UpgradeView upgrade,
+        @Nullable String site,
+        boolean commitsWait,
         ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
@@ -79,7 +83,7 @@ public record Observation(
         upgrade = Objects.requireNonNullElse(upgrade, UpgradeView.NONE);
     }
 
-    /// Creates an observation without a [TimelineOrigin] and a major upgrade.
+    /// Creates an observation without a [TimelineOrigin], a major upgrade or a site.
     public Observation(
             MemberSettings me,
             ClusterSettings settings,
@@ -119,6 +123,8 @@ public record Observation(
                 data,
                 null,
                 UpgradeView.NONE,
+                null,
+                false,
                 health,
                 ping,
                 leaving,

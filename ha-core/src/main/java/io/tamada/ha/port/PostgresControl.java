@@ -50,6 +50,13 @@ public interface PostgresControl extends AutoCloseable {
         return ServerHealth.UNKNOWN;
     }
 
+    /// Whether commits wait for a synchronous standby that is behind another standby. Without it, a
+    /// stalled standby is replaced only when its connection or its member key ends. Returns
+    /// immediately.
+    default boolean commitsWait() {
+        return false;
+    }
+
     /// Returns problems as text. One that is not among [#currentProblems] is published as
     /// [io.tamada.ha.model.AlarmCode#OTHER]. Returns immediately.
     default List<String> problems() {

@@ -124,4 +124,9 @@ public class RelayedPostgres implements PostgresControl {
     public void close() {
         server.get().close();
     }
+
+    @Override
+    public boolean commitsWait() {
+        return server.get().commitsWait();
+    }
 }

@@ -310,6 +310,14 @@ public final class Engine {
         context.mailbox().post(WakeReason.RELOAD);
     }
 
+    public void useSite(@Nullable String site) {
+        observer.useSite(site);
+    }
+
+    public @Nullable String site() {
+        return observer.site();
+    }
+
     public HaStatus status() {
         return statusPublisher.status();
     }

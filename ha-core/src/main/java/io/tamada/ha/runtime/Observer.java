@@ -44,6 +44,7 @@ final class Observer {
 
     private volatile MemberSettings me;
     private volatile boolean leaving;
+    private volatile @Nullable String site;
 
     private boolean confirmed;
     private volatile LeaseState leaseState = LeaseState.NONE;
@@ -172,6 +173,8 @@ final class Observer {
                         context.postgres().dataFacts(),
                         context.postgres().timelineOrigin(),
                         upgrade,
+                        site,
+                        context.postgres().commitsWait(),
                         context.postgres().health(),
                         voteState.promiseToAnother(),
                         leaving,
@@ -233,6 +236,14 @@ final class Observer {
 
     void use(MemberSettings value) {
         me = value;
+    }
+
+    void useSite(@Nullable String value) {
+        site = value;
+    }
+
+    @Nullable String site() {
+        return site;
     }
 
     MemberSettings me() {

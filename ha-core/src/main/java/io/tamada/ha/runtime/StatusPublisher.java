@@ -379,6 +379,9 @@ final class StatusPublisher {
     private ConfigDocument own(HaStatus now, Observation seen, Memory memory) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put(MemberStatus.SOFTWARE, software);
+        if (seen.site() != null) {
+            own.put(MemberStatus.SITE, seen.site());
+        }
         if (now.alarm() != null) {
             own.put(MemberStatus.ALARM, now.alarm());
             own.put(MemberStatus.ALARMS, now.alarms().stream().map(Alarm::document).toList());

@@ -33,6 +33,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ServerHealth;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SyncState;
@@ -689,6 +690,8 @@ final class Given {
                 data,
                 origin,
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
+                Sites.of(view, A),
+                commitsWait,
                 health,
                 ping,
                 leaving,
@@ -700,6 +703,7 @@ final class Given {
 
     private LocalState local = LocalState.of(null, SYSTEM);
     private boolean orphaned;
+    boolean commitsWait;
     private UpgradeView.@Nullable Run step;
 
     Given upgrade(UpgradeRecord record) {
@@ -709,6 +713,10 @@ final class Given {
     Given local(LocalState value) {
         local = value;
         return this;
+    }
+
+    Given site(String name, String site) {
+        return member(name, m -> m.extra(ConfigDocument.of(Map.of(MemberStatus.SITE, site))));
     }
 
     Given orphaned() {

@@ -80,7 +80,11 @@ public final class ReadEndpoints {
     }
 
     private Map<String, @Nullable Object> document(HaStatus status, long now) {
-        return StatusJson.of(status, program, now, node.isFenced(), absent.in(status));
+        var document = StatusJson.of(status, program, now, node.isFenced(), absent.in(status));
+        if (node.site() != null) {
+            document.put("site", node.site());
+        }
+        return document;
     }
 
     /// The cached status document of one snapshot. Load balancers request it many times per

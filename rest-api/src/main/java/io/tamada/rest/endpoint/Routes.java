@@ -250,7 +250,7 @@ public final class Routes implements AutoCloseable {
                 "/switchover",
                 Operation.of("Performs or schedules a switchover.")
                         .body(
-                                "`leader`, and optionally `candidate`, `scheduled_at` and `max_gap` (seconds).")
+                                "`leader`, and optionally `candidate` or `site`, `scheduled_at` and `max_gap` (seconds).")
                         .answers(200, "The switchover succeeded. The body names the new leader.")
                         .answers(202, "Scheduled.")
                         .answers(400, "The request is invalid.")
@@ -338,7 +338,7 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Returns what a major upgrade has left on this member.")
                         .answers(
                                 200,
-                                "`way_back` says whether it can take over with the old version. `bin_dir` is present while its configuration names other programs than it uses.")
+                                "`way_back` and `way_forward` say whether it can take over with the old or the new version, and `old_data` and `new_data` how far that data has come. `bin_dir` is present while its configuration names other programs than it uses.")
                         .answers(501, "The member does not support major upgrades."),
                 new Turns(1, upgrade::get));
         change(

@@ -8,6 +8,7 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Values;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,12 +57,14 @@ final class SwitchoverRequests {
 
     sealed interface Parsed {
         /// @param action the effective action: a failover that names the leader is a switchover
+        /// @param site the site of the next leader; null with a candidate, or for any
         /// @param at the scheduled time; null for an immediate request
         /// @param maxGap see [FailoverRequest.Switchover#maxGap()]
         record Asked(
                 Action action,
                 @Nullable MemberName leader,
                 @Nullable MemberName candidate,
+                @Nullable String site,
                 @Nullable OffsetDateTime at,
                 @Nullable Duration maxGap)
                 implements Parsed {
@@ -75,7 +78,7 @@ final class SwitchoverRequests {
                 }
                 return new FailoverRequest.Switchover(
                         leader,
-                        candidate,
+                        site == null ? candidate : Sites.anyIn(site),
                         at == null
                                 ? null
                                 : new FailoverRequest.Schedule(Timestamps.iso(at), at.toInstant()),
@@ -105,6 +108,10 @@ final class SwitchoverRequests {
         }
         if (asked == Action.SWITCHOVER && leader == null) {
             return bad("Switchover could be performed only from a specific leader");
+        }
+        Object site = candidate == null ? body.get("site") : null;
+        if (site != null && (!(site instanceof String word) || word.isBlank())) {
+            return bad("site: must be the name of a site");
         }
         OffsetDateTime at = null;
         Object scheduled = body.get("scheduled_at");
@@ -142,6 +149,7 @@ final class SwitchoverRequests {
                 leader == null ? Action.FAILOVER : Action.SWITCHOVER,
                 leader,
                 candidate,
+                (String) site,
                 at,
                 maxGap);
     }
@@ -200,9 +208,15 @@ final class SwitchoverRequests {
 
     private static Candidates found(
             List<MemberStatus> members, Parsed.Asked asked, String otherwise) {
-        return members.isEmpty()
-                ? new Candidates.Impossible(impossible(asked, otherwise))
-                : new Candidates.Found(members);
+        String site = asked.site();
+        List<MemberStatus> there =
+                members.stream().filter(m -> site == null || site.equals(m.site())).toList();
+        return there.isEmpty()
+                ? new Candidates.Impossible(
+                        impossible(
+                                asked,
+                                site == null ? otherwise : "site " + site + " has no candidate"))
+                : new Candidates.Found(there);
     }
 
     static String impossible(Parsed.Asked asked, String why) {

@@ -48,7 +48,9 @@ public final class ClusterJson {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("at", TimeFormats.isoOrAsWritten(at.text()));
         result.put("from", request.leader().value());
-        if (request.candidate() != null) {
+        if (request.site() != null) {
+            result.put("site", request.site());
+        } else if (request.candidate() != null) {
             result.put("to", request.candidate().value());
         }
         return result;
@@ -68,6 +70,9 @@ public final class ClusterJson {
                         : streaming);
         result.put("api_url", member.apiUrl());
         address(result, member.connUrl());
+        if (member.site() != null) {
+            result.put("site", member.site());
+        }
         if (member.timeline() != null) {
             result.put("timeline", member.timeline().value());
         }

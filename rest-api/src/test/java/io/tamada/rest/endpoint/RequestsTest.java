@@ -173,6 +173,7 @@ class RequestsTest {
                                 MemberName.of("a"),
                                 MemberName.of("b"),
                                 null,
+                                null,
                                 null));
         assertThat(
                         SwitchoverRequests.parse(
@@ -184,6 +185,7 @@ class RequestsTest {
                         new SwitchoverRequests.Parsed.Asked(
                                 SwitchoverRequests.Action.SWITCHOVER,
                                 MemberName.of("a"),
+                                null,
                                 null,
                                 null,
                                 Duration.ofSeconds(5)));

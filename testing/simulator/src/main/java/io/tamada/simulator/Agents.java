@@ -100,6 +100,7 @@ final class Agents implements Supervisor {
                 "main",
                 () -> {
                     HaAgent engine = build(machine, process);
+                    engine.useSite(setup.siteOf(machine.member().value()));
                     agent.node(engine);
                     engine.start();
                     var _ = engine.ended().whenComplete((code, _) -> ended(machine, agent, code));

@@ -33,6 +33,7 @@ public record ClusterSetup(
     /// Most clusters use the default timings. The others see more events and faults per hour.
     private static final int DEFAULTS_OF_TEN = 6;
 
+    private static final String CROSS_SITE = "synchronous_cross_site";
     private static final int[] DEFAULTS = {30, 10, 10};
 
     private static final int[][] QUICK = {{20, 1, 3}, {10, 2, 3}, {5, 1, 2}, {3, 1, 1}};
@@ -73,6 +74,12 @@ public record ClusterSetup(
         }
         config.put("maximum_lag_on_failover", random.nextBoolean() ? 1_048_576 : 100_000);
         config.put("primary_start_timeout", new int[] {300, 30, 0}[random.nextInt(3)]);
+        if (count > 2 && random.nextBoolean()) {
+            config.put(
+                    CROSS_SITE,
+                    List.of("any", "prefer_local", "prefer_remote", "balanced")
+                            .get(random.nextInt(4)));
+        }
         config.putAll(wishes.settings());
         Map<String, Tags> tags = tags(random, members);
         boolean rewind = random.nextInt(5) > 0;
@@ -127,6 +134,11 @@ public record ClusterSetup(
     /// a short `ttl` has about as many faults.
     double hours() {
         return ttlSeconds < DEFAULTS[0] ? 0.4 : 1;
+    }
+
+    /// With `synchronous_cross_site`, every two members share a site.
+    @Nullable String siteOf(String member) {
+        return config.at(CROSS_SITE) == null ? null : "s" + members.indexOf(member) / 2;
     }
 
     Tags tagsOf(String member) {

@@ -28,6 +28,7 @@ final class Epilogue {
     private final List<String> members;
     private final long ttl;
     private final boolean guarded;
+    private final ClusterSetup setup;
 
     /// @param pauseNanos the normal interval between client writes
     Epilogue(
@@ -45,6 +46,7 @@ final class Epilogue {
         this.members = setup.members();
         this.ttl = setup.ttlSeconds() * SECOND;
         this.guarded = setup.guarded();
+        this.setup = setup;
     }
 
     /// The steps, in order. All faults are healed between them.
@@ -52,6 +54,7 @@ final class Epilogue {
         return List.of(
                 this::removeAMemberForGood,
                 this::loseTheLeaderWhenAStandbyIsBack,
+                this::stallAStandbyAndLoseASite,
                 this::answerTheLeaderLateAndThenNever,
                 this::freezeTheAgentWhileTheLeaderRecovers,
                 this::cutTheLeaderOffWhileItRecovers,
@@ -98,6 +101,26 @@ final class Epilogue {
             begin(new Fault.PowerOff(leader.name()), random().nextLong(3 * SECOND), 6 * ttl);
             pass(3 * ttl);
         }
+    }
+
+    /// The leader is lost with its whole site, if it has one, before, while or after it replaces a
+    /// synchronous standby that has stalled.
+    private void stallAStandbyAndLoseASite() {
+        Machine leader = await(m -> m.postgres().isWritable());
+        if (leader == null) {
+            return;
+        }
+        long later = random().nextLong(8 * SECOND);
+        String site = setup.siteOf(leader.name());
+        judgement.view().sync().value().standbys().stream()
+                .findFirst()
+                .ifPresent(
+                        standby -> begin(new Fault.StallWal(standby.value()), 0, later + SECOND));
+        members.stream()
+                .filter(m ->
+                        m.equals(leader.name()) || (site != null && site.equals(setup.siteOf(m))))
+                .forEach(m -> begin(new Fault.PowerOff(m), later, 3 * ttl));
+        pass(later + 3 * ttl);
     }
 
     /// Tests that the lease is counted from the request, however late the response arrives.

@@ -280,6 +280,8 @@ final class Lies {
                 o.data(),
                 o.origin(),
                 o.upgrade(),
+                o.site(),
+                o.commitsWait(),
                 o.health(),
                 ping,
                 o.leaving(),

@@ -76,6 +76,11 @@ final class Mutants {
         List<Variant> all = new ArrayList<>();
         all.addAll(whoMayLead());
         all.addAll(whatIsConfirmed());
+        all.add(
+                PolicyMutant.deciding(
+                        "swaps-without-key",
+                        "a stalled standby stays in /sync when commits stop waiting for it",
+                        Mutants::swapWithoutKey));
         all.addAll(whenToStop());
         all.addAll(whatToDoWithData());
         all.addAll(PortMutants.all());
@@ -191,6 +196,24 @@ final class Mutants {
                                                         o.lease(), Duration.ofMinutes(1)),
                                                 null)
                                         : d));
+    }
+
+    private static Decision swapWithoutKey(Observation o, Decision d) {
+        if (d.rule() == Rule.SYNC_KEY
+                && !o.memory().replication().stalls().waits().isEmpty()
+                && o.postgres() instanceof LocalPostgres.Primary p) {
+            for (WalSender spare : p.server().senders()) {
+                if (spare.syncState().equals("async")) {
+                    return new Decision.Operate(
+                            Rule.SYNC_NAMES,
+                            new PostgresOrder.SetSynchronousStandbys(spare.applicationName()));
+                }
+            }
+        }
+        return d.rule() == Rule.SYNC_KEY_VOID
+                        && !o.memory().replication().stalls().replaced().isEmpty()
+                ? PolicyMutant.rest(d)
+                : d;
     }
 
     private static boolean leaderless(Observation o) {

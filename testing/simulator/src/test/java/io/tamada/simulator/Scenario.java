@@ -156,6 +156,13 @@ final class Scenario {
         return new UpgradeOperator(world, judgement, new Operators(world, judgement));
     }
 
+    void switchOverToSite(String site) {
+        world.store()
+                .force(
+                        "failover",
+                        "{\"leader\":\"%s\",\"site\":\"%s\"}".formatted(primary(), site));
+    }
+
     void stopClients() {
         clients.stop();
     }

@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.DecisionContext;
 import java.util.Collection;
@@ -243,7 +244,21 @@ final class Comparison {
         int theirs = a.tags().failoverPriority();
         FailoverRequest request = ElectionRules.dueRequest(view, d);
         boolean appointed = request != null && d.me().equals(request.target());
-        if (isCandidate(peer, a) && equal && theirs > myPriority && !appointed) {
+        String wanted = request == null ? null : request.site();
+        // A preference must not block an election, whatever keeps the other member from winning.
+        int bySite =
+                d.raceLasts(d.ttl())
+                        ? 0
+                        : Sites.rank(view, peer, wanted) - Sites.rank(view, d.me(), wanted);
+        if (isCandidate(peer, a)
+                && equal
+                && bySite > 0
+                && !appointed
+                && !peer.equals(formerLeader)) {
+            return Standing.GOES_FIRST.because(
+                    peer + " is at the same position, and its site is preferred");
+        }
+        if (isCandidate(peer, a) && equal && bySite == 0 && theirs > myPriority && !appointed) {
             return peer.equals(formerLeader)
                     ? Standing.CONFIRMS.because(
                             peer + " has a higher priority but is the former leader")

@@ -10,6 +10,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
@@ -22,6 +23,7 @@ import io.tamada.ha.policy.lease.Votes;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -116,9 +118,9 @@ record LeaderRace(
                         ? leader
                         : null;
         Decision waiting =
-                target != null && !ElectionRules.requestHasHadItsTurn(d)
-                        ? waitForCandidate(target)
-                        : null;
+                ElectionRules.requestHasHadItsTurn(d)
+                        ? null
+                        : target != null ? waitForCandidate(target) : waitForSite(from);
         if (waiting != null) {
             return waiting;
         }
@@ -147,6 +149,25 @@ record LeaderRace(
         Collection<Peer> peers =
                 racePeers().stream().filter(p -> all || !p.name().equals(from)).toList();
         return race(peers, from);
+    }
+
+    /// The members of a requested site race among themselves, for as long as one of them can.
+    private @Nullable Decision waitForSite(@Nullable MemberName formerLeader) {
+        String site = request == null ? null : request.site();
+        if (site == null || site.equals(d.seen.site())) {
+            return null;
+        }
+        List<Peer> members =
+                racePeers().stream()
+                        .filter(peer ->
+                                site.equals(Sites.of(view, peer.name()))
+                                        && !peer.name().equals(formerLeader))
+                        .toList();
+        Decision waiting = d.askMissing(Rule.ASK_CANDIDATE, members);
+        for (int i = 0; waiting == null && i < members.size(); i++) {
+            waiting = waitForCandidate(members.get(i).name());
+        }
+        return waiting;
     }
 
     /// A healthy requested candidate takes precedence for up to one ttl.

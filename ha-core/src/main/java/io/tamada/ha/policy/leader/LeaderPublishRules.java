@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotNames;
 import io.tamada.ha.model.Timeline;
@@ -38,7 +39,8 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         if (history != null && !history.equals(view.history()) && d.notYet(Rule.PUBLISH_HISTORY)) {
             return d.overwrite(Rule.PUBLISH_HISTORY, new DcsEntry.History(history));
         }
-        ClusterStatus status = status();
+        ClusterStatus own = status();
+        ClusterStatus status = own == null ? null : Sites.withCurrent(own, d.seen.site());
         if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
             return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));
         }

@@ -9,6 +9,7 @@ import io.tamada.ha.model.FailoverRequest.Switchover;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -17,6 +18,7 @@ import io.tamada.ha.policy.agent.RequestState;
 import io.tamada.ha.policy.recovery.StartState;
 import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for an immediate or scheduled switchover or failover request on the leader.
@@ -60,7 +62,15 @@ public final class SwitchoverRules {
         return switch (SuccessionRules.ask(d, view, request.target(), null, manual, mine, null)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
-            case SuccessionRules.Answer.Yes(var best) -> {
+            case SuccessionRules.Answer.Yes(var all) -> {
+                String site = request.site();
+                List<MemberName> best =
+                        all.stream()
+                                .filter(name -> site == null || site.equals(Sites.of(view, name)))
+                                .toList();
+                if (best.isEmpty()) {
+                    yield clear(d, key, "no member of site " + site + " may be promoted");
+                }
                 for (MemberName successor : best) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
                         yield stepDown(d, request, successor);
@@ -98,7 +108,8 @@ public final class SwitchoverRules {
                 request instanceof Switchover
                         ? SteppingDown.Why.SWITCHOVER
                         : SteppingDown.Why.FAILOVER;
-        SteppingDown.begin(d, why, request.target(), maxGap);
+        // A nearer standby has all WAL sooner, which must not end the wait for the requested site.
+        SteppingDown.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
         StartState.owe(d);
         Stop stop =
                 maxGap == null

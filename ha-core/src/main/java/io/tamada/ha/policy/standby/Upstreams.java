@@ -4,6 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Sites;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
@@ -113,6 +114,12 @@ public final class Upstreams {
                         .filter(m -> !m.name().equals(d.me()) && !m.name().equals(leader))
                         .filter(m -> !hasDiverged(view, m))
                         .toList();
+        String site = d.seen.site();
+        List<MemberStatus> near =
+                tagged.stream().filter(m -> site != null && site.equals(m.site())).toList();
+        if (!near.isEmpty() || (site != null && site.equals(Sites.of(view, leader)))) {
+            tagged = near;
+        }
         if (!tagged.isEmpty()) {
             return ofMember(tagged.get(Math.floorMod(d.me().value().hashCode(), tagged.size())));
         }

@@ -1,21 +1,49 @@
 package io.tamada.ha.policy.sync;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.policy.DecisionContext;
+import java.util.List;
+import java.util.Objects;
 
 /// What the primary's WAL senders have shown about its synchronous standbys.
-public record ReplicationState(SyncMemory sync, SenderMemory senders) {
+public record ReplicationState(SyncMemory sync, SenderMemory senders, Stalls stalls) {
 
     public static final ReplicationState NONE =
-            new ReplicationState(SyncMemory.UNKNOWN, SenderMemory.NONE);
+            new ReplicationState(SyncMemory.UNKNOWN, SenderMemory.NONE, Stalls.NONE);
+
+    public ReplicationState(SyncMemory sync, SenderMemory senders) {
+        this(sync, senders, Stalls.NONE);
+    }
+
+    public ReplicationState {
+        // Journals of earlier releases do not have this.
+        stalls = Objects.requireNonNullElse(stalls, Stalls.NONE);
+    }
 
     public static void update(DecisionContext d, ClusterView view) {
         ReplicationState s = d.memory.replication;
         SenderMemory senders = ApplicationNameConflicts.remembered(d.seen, view, s.senders);
-        d.memory.replication = new ReplicationState(s.sync, senders);
+        d.memory.replication =
+                new ReplicationState(
+                        s.sync,
+                        senders,
+                        d.seen.postgres() instanceof LocalPostgres.Primary
+                                ? s.stalls
+                                : Stalls.NONE);
     }
 
     static void confirmed(DecisionContext d, SyncMemory sync) {
-        d.memory.replication = new ReplicationState(sync, d.memory.replication.senders);
+        d.memory.replication =
+                new ReplicationState(
+                        sync, d.memory.replication.senders, d.memory.replication.stalls);
+    }
+
+    static Stalls stalls(DecisionContext d, Lsn primary, List<SyncCandidates.Row> rows) {
+        ReplicationState s = d.memory.replication;
+        d.memory.replication =
+                new ReplicationState(s.sync, s.senders, s.stalls.seeing(d, primary, rows));
+        return d.memory.replication.stalls;
     }
 }

@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// @param memory the confirmations to remember
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
-    private record Row(MemberName name, Tags tags, String syncState, Lsn position) {}
+    record Row(MemberName name, Tags tags, @Nullable String site, String syncState, Lsn position) {
+
+        boolean isSynchronous() {
+            return syncState.equals("sync") || syncState.equals("quorum");
+        }
+    }
 
     public static SyncCandidates of(
             DecisionContext d,
@@ -37,11 +42,21 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             LocalPostgres.Primary p,
             boolean quorum,
             int wanted) {
-        List<Row> rows = rows(d, view, p);
-        // A quorum takes further standbys only if they can be promoted.
+        SiteOrder sites = SiteOrder.of(d);
+        List<Row> eligible = withinLag(d, p, sites.apply(rows(d, view, p)));
+        Stalls stalls = ReplicationState.stalls(d, p.position(), eligible);
+        List<Row> rows = eligible.stream().sorted(Comparator.comparing(stalls::standing)).toList();
+        // A quorum takes further standbys only if they can be promoted. The fastest ones
+        // acknowledge, so
+        // it takes none from outside the preferred sites.
+
         Set<MemberName> active = new TreeSet<>();
         for (Row row : rows) {
-            if (active.size() < wanted || (quorum && !row.tags().noFailover())) {
+            if (active.size() < wanted
+                    || (quorum
+                            && !row.tags().noFailover()
+                            && sites.prefers(row.site())
+                            && stalls.standing(row) == Stalls.Standing.SOUND)) {
                 active.add(row.name());
             }
         }
@@ -71,7 +86,9 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 streaming.add(m.name());
                 Lsn position = position(sender, p.synchronousCommit());
                 if (position != null && m.isRunning() && !m.tags().noSync()) {
-                    rows.put(m.name(), new Row(m.name(), m.tags(), sender.syncState(), position));
+                    rows.put(
+                            m.name(),
+                            new Row(m.name(), m.tags(), m.site(), sender.syncState(), position));
                 }
             }
         }
@@ -79,7 +96,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         rows.keySet().removeAll(ApplicationNameConflicts.excluded(d, view));
         // A member that is configured to stream from one of these will leave this primary.
         rows.values().removeIf(row -> !Collections.disjoint(streaming, sources(view, row)));
-        return withinLag(d, p, sorted(rows));
+        return sorted(rows);
     }
 
     private static Set<MemberName> sources(ClusterView view, Row row) {

@@ -37,10 +37,29 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         ReplicationState.confirmed(d, found.memory());
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         SyncState key = view.sync().value();
-        return quorum
-                ? new QuorumSteps(d.me(), key, running, found, mode).next()
-                : PriorityPlanner.next(
-                        d.me(), key, running, found.active(), found.confirmed(), mode.isStrict());
+        SiteOrder sites = SiteOrder.of(d);
+        // Strict mode keeps waiting for its last standbys, but those of an excluded site must not
+        // acknowledge.
+        if (found.active().isEmpty()
+                && key.standbys().stream()
+                        .map(view::member)
+                        .anyMatch(member -> member != null && !sites.allows(member.site()))) {
+            return new SyncStep.WriteKey(SyncState.of(d.me(), Set.of(), 0));
+        }
+        SyncStep step =
+                quorum
+                        ? new QuorumSteps(d.me(), key, running, found, mode).next()
+                        : PriorityPlanner.next(
+                                d.me(),
+                                key,
+                                running,
+                                found.active(),
+                                found.confirmed(),
+                                mode.isStrict());
+        Set<MemberName> stalled = d.memory.replication.stalls().waits().keySet();
+        return step instanceof SyncStep.Settled && !stalled.isEmpty()
+                ? new SyncStep.Await("an acknowledgement of " + new TreeSet<>(stalled))
+                : step;
     }
 
     public @Nullable Decision decide(SyncStep next) {

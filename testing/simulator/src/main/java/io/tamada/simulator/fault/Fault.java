@@ -153,4 +153,7 @@ public sealed interface Fault {
 
     /// A new host with an empty disk joins the cluster permanently.
     record AddMember(String machine) implements Fault {}
+
+    /// A standby stays connected, but writes no WAL.
+    record StallWal(String machine) implements Fault {}
 }

@@ -136,6 +136,7 @@ public final class FaultInjector {
             case Fault.DuplicateMember(String name) ->
                     supervisor.start(world.addCopy(name + COPY, machine(name)));
             case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(true);
+            case Fault.StallWal(String name) -> machine(name).postgres().stallWal(true);
             case Fault.OverrideSyncNames(String name) ->
                     machine(name).postgres().overrideSyncNames("");
             case Fault.LateAnswers(String name, var by) ->
@@ -240,6 +241,7 @@ public final class FaultInjector {
             case Fault.SilentStore() -> world.store().silence(false);
             case Fault.DuplicateMember(String name) -> machine(name + COPY).takeOutOfService();
             case Fault.StopStreaming(String name) -> machine(name).postgres().refuseStream(false);
+            case Fault.StallWal(String name) -> machine(name).postgres().stallWal(false);
             case Fault.LateAnswers(String name, _) -> network.delay(Network.STORE, name, 0);
             case Fault.SlowNetwork(String address, _) -> network.slow(address, 0);
             case Fault.LossyNetwork _ -> network.disturb(0, 0);
@@ -330,6 +332,7 @@ public final class FaultInjector {
             m.thaw();
             m.postgres().hang(false);
             m.postgres().refuseStream(false);
+            m.postgres().stallWal(false);
             for (Obstruction obstruction : Obstruction.values()) {
                 m.postgres().obstruct(obstruction, false);
             }

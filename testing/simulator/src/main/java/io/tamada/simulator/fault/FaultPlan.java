@@ -239,7 +239,9 @@ public final class FaultPlan {
             case 12 ->
                     random.nextBoolean()
                             ? new Fault.CutFromPeer(machine(), machine(), direction())
-                            : new Fault.StopStreaming(machine());
+                            : random.nextBoolean()
+                                    ? new Fault.StallWal(machine())
+                                    : new Fault.StopStreaming(machine());
             case 13, 14 -> new Fault.Isolate(machine(), random.nextBoolean());
             case 15 -> new Fault.SilentStore();
             case 16 ->

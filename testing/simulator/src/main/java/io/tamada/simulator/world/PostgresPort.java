@@ -312,4 +312,9 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public void close() {}
+
+    @Override
+    public boolean commitsWait() {
+        return server.commitsWait();
+    }
 }

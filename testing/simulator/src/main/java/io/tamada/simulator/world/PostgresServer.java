@@ -51,6 +51,7 @@ public final class PostgresServer {
     private boolean waitsForClients;
     private final Set<Obstruction> obstructions = EnumSet.noneOf(Obstruction.class);
     private boolean streamRefused;
+    private boolean walStalled;
     private boolean promotedByHand;
     private boolean stoppedToHandOver;
     private boolean checkpointed = true;
@@ -441,7 +442,7 @@ public final class PostgresServer {
     }
 
     boolean receive(Replication from, Branch branch, long position) {
-        if (phase != Phase.STANDBY || source != from || hung) {
+        if (phase != Phase.STANDBY || source != from || hung || walStalled) {
             return false;
         }
         DataDirectory d = data();
@@ -469,6 +470,10 @@ public final class PostgresServer {
         DataDirectory d = data();
         d.append(bytes);
         pending.add(new PendingCommit(d.branch, d.position, answer));
+        // The agent notices commits that pile up.
+        if (pending.size() == 2 && followers.size() > 1) {
+            tellAgent();
+        }
         for (int i = 0; i < followers.size(); i++) {
             followers.get(i).pump();
         }
@@ -721,6 +726,15 @@ public final class PostgresServer {
         if (on && source != null) {
             source.closeAtStandby();
         }
+    }
+
+    /// Makes this standby stop writing WAL while its connection stays open, or ends that.
+    public void stallWal(boolean on) {
+        walStalled = on;
+    }
+
+    boolean commitsWait() {
+        return !pending.isEmpty();
     }
 
     /// `ALTER SYSTEM SET synchronous_standby_names` and a reload.

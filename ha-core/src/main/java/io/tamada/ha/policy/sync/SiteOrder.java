@@ -1,0 +1,59 @@
+package io.tamada.ha.policy.sync;
+
+import io.tamada.ha.model.CrossSiteMode;
+import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.sync.SyncCandidates.Row;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Applies `synchronous_cross_site` to the standbys of a primary. Within a site they keep their
+/// order.
+///
+/// @param own the primary's site; null for none
+record SiteOrder(CrossSiteMode mode, @Nullable String own) {
+
+    static SiteOrder of(DecisionContext d) {
+        return new SiteOrder(
+                d.seen.site() == null ? CrossSiteMode.ANY : d.seen.settings().crossSite(),
+                d.seen.site());
+    }
+
+    /// Whether a standby in this site is in the group that the mode asks for.
+    boolean prefers(@Nullable String site) {
+        return switch (mode) {
+            case ANY, BALANCED -> true;
+            case PREFER_LOCAL, LOCAL_ONLY -> site != null && site.equals(own);
+            case PREFER_REMOTE, REMOTE_ONLY -> site != null && !site.equals(own);
+        };
+    }
+
+    boolean allows(@Nullable String site) {
+        return prefers(site)
+                || mode == CrossSiteMode.PREFER_LOCAL
+                || mode == CrossSiteMode.PREFER_REMOTE;
+    }
+
+    List<Row> apply(List<Row> rows) {
+        if (mode == CrossSiteMode.ANY) {
+            return rows;
+        }
+        Comparator<Row> unknownLast = Comparator.comparing(row -> row.site() == null);
+        Comparator<Row> order =
+                mode == CrossSiteMode.BALANCED
+                        ? unknownLast
+                                .thenComparingLong(row -> turn(rows, row))
+                                .thenComparing(row -> Objects.equals(row.site(), own))
+                        : unknownLast.thenComparing(row -> !prefers(row.site()));
+        return rows.stream().filter(row -> allows(row.site())).sorted(order).toList();
+    }
+
+    /// Returns how many standbys of its site precede this one.
+    private static long turn(List<Row> rows, Row row) {
+        return rows.stream()
+                .takeWhile(other -> !other.equals(row))
+                .filter(other -> Objects.equals(other.site(), row.site()))
+                .count();
+    }
+}

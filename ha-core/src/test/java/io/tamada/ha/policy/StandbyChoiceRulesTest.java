@@ -1,0 +1,89 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.Given.sender;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.port.PostgresOrder;
+import io.tamada.ha.port.PostgresTask;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StandbyChoiceRulesTest {
+    private final Given a = given().iLead().config("synchronous_mode", true).sync("a", "b", 0);
+
+    private Turn aSecondLater(long primary, long synchronous, long spare) {
+        a.now += Duration.ofSeconds(1).toNanos();
+        return a.primary(
+                        1,
+                        primary,
+                        "b",
+                        sender("b", "sync", synchronous),
+                        sender("c", "async", spare))
+                .turn();
+    }
+
+    @Test
+    void a_stalled_standby_leaves_the_key_before_the_setting() {
+        a.commitsWait = true;
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+        Turn turn = aSecondLater(2000, 1000, 2000);
+        assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
+        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("c"));
+    }
+
+    @Test
+    void a_standby_that_lags_in_a_bulk_load_stays() {
+        a.commitsWait = true;
+        for (int i = 1; i < 9; i++) {
+            aSecondLater(i * 100_000L, 1000L + i, i * 100_000L).never(Rule.SYNC_KEY);
+        }
+    }
+
+    @Test
+    void a_spare_that_is_slow_too_replaces_nobody() {
+        a.commitsWait = true;
+        for (int i = 1; i < 9; i++) {
+            aSecondLater(9000, 1000, 1000L + i).never(Rule.SYNC_KEY);
+        }
+    }
+
+    /// A standby reports its replay position late unless a commit waits for it.
+    @Test
+    void an_old_report_replaces_nobody() {
+        for (int i = 1; i < 9; i++) {
+            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+        }
+    }
+
+    @Test
+    void the_timeout_can_be_turned_off() {
+        a.config("synchronous_standby_timeout", 0).commitsWait = true;
+        for (int i = 1; i < 9; i++) {
+            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"east, east, c", "east, west, b", "west, east, c", "west, west, c"})
+    void a_copy_comes_from_the_same_site(String leader, String tagged, String source) {
+        Decision decision =
+                given().site("a", "east")
+                        .site("b", leader)
+                        .site("c", tagged)
+                        .member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))))
+                        .postgres(new LocalPostgres.NoData(null))
+                        .turn()
+                        .last()
+                        .decision();
+        assertThat(((Decision.Begin) decision).task())
+                .isEqualTo(new PostgresTask.Clone(Given.upstreamOf(source), false));
+    }
+}

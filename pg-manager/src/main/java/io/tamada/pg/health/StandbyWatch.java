@@ -1,0 +1,131 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.WalSender;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.OldNames;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Wakes the engine when a synchronous standby disconnects, or keeps commits waiting behind another
+/// standby. It polls only on a primary in synchronous mode that has a standby to spare, and costs
+/// far less than an HA cycle.
+public final class StandbyWatch implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    /// `pg_stat_activity` is read only if a spare standby is ahead.
+    private static final String QUERY =
+            """
+            SELECT count(*) FILTER (WHERE sync) AS standbys, count(*) FILTER (WHERE NOT sync) AS spares,
+              CASE WHEN min(lsn) FILTER (WHERE sync) < max(lsn) FILTER (WHERE NOT sync)
+                THEN CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' OR %s) THEN min(lsn) FILTER (WHERE sync) END
+              END::text AS blocked_at
+            FROM (SELECT sync_state IN ('sync', 'quorum') AS sync, CASE current_setting('synchronous_commit')
+                WHEN 'remote_apply' THEN replay_lsn::pg_lsn WHEN 'remote_write' THEN write_lsn::pg_lsn ELSE flush_lsn::pg_lsn END - '0/0'::pg_lsn AS lsn
+              FROM pg_stat_replication WHERE state = 'streaming') s\
+            """;
+
+    /// @param standbys how many synchronous standbys the last probe has found
+    private record Target(int version, long standbys) {}
+
+    /// @param blockedAt the position of the standby for which commits wait; null if none do
+    private record Sample(long standbys, long spares, @Nullable String blockedAt) {}
+
+    private final KeptSession session;
+    private final Changes changes;
+    private @Nullable Target target;
+    private boolean polling;
+    private volatile boolean commitsWait;
+
+    public StandbyWatch(KeptSession session, Changes changes) {
+        this.session = session;
+        this.changes = changes;
+    }
+
+    public boolean commitsWait() {
+        return commitsWait;
+    }
+
+    /// Starts or ends the polling after a probe.
+    public synchronized void update(LocalPostgres seen, ClusterSettings cluster) {
+        target = null;
+        if (seen instanceof LocalPostgres.Primary primary
+                && cluster.replication().isSynchronous()
+                && cluster.synchronousStandbyTimeout().isPositive()) {
+            List<WalSender> senders = primary.server().senders();
+            long standbys =
+                    senders.stream()
+                            .filter(sender ->
+                                    sender.isStreaming()
+                                            && List.of("sync", "quorum")
+                                                    .contains(sender.syncState()))
+                            .count();
+            target =
+                    standbys > 0 && standbys < senders.size()
+                            ? new Target(primary.server().version(), standbys)
+                            : null;
+        }
+        if (target != null && !polling) {
+            polling = true;
+            Thread.ofVirtual().name("standby-watch").start(this::poll);
+        }
+    }
+
+    /// Returns null when the thread must end.
+    private synchronized @Nullable Target next() {
+        polling = target != null;
+        commitsWait = commitsWait && polling;
+        return target;
+    }
+
+    private void poll() {
+        String before = null;
+        for (Target now = next(); now != null; now = next()) {
+            try {
+                Sample sample = sample(now.version());
+                commitsWait = sample.blockedAt() != null;
+                if ((sample.standbys() < now.standbys() && sample.spares() > 0)
+                        || (before != null && before.equals(sample.blockedAt()))) {
+                    changes.notifyListeners();
+                }
+                before = sample.blockedAt();
+                Thread.sleep(INTERVAL);
+            } catch (SQLException | InterruptedException e) {
+                // The next probe finds out what is wrong, and starts the polling again.
+                close();
+            }
+        }
+    }
+
+    /// Before PostgreSQL 10 the wait has no event, so a flush that is behind stands for it.
+    private Sample sample(int version) throws SQLException {
+        String query =
+                OldNames.in(
+                        version,
+                        QUERY.formatted(
+                                version < 100_000
+                                        ? "current_setting('synchronous_commit') = 'on'"
+                                        : "false"));
+        return session.call(connection -> {
+            try (Statement statement = connection.createStatement();
+                    ResultSet row = statement.executeQuery(query)) {
+                row.next();
+                return new Sample(
+                        row.getLong("standbys"),
+                        row.getLong("spares"),
+                        row.getString("blocked_at"));
+            }
+        });
+    }
+
+    @Override
+    public synchronized void close() {
+        target = null;
+    }
+}
