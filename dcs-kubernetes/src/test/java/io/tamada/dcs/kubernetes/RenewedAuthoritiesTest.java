@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RenewedAuthoritiesTest {
 
-    private static Answer asked(Api api) throws InterruptedException {
-        Duration patience = Eventually.scaled(Duration.ofSeconds(3));
+    private static Answer asked(Api api, int seconds) throws InterruptedException {
+        Duration patience = Eventually.scaled(Duration.ofSeconds(seconds));
         return api.ask(
                 ApiRequest.get("default", "configmaps", "a"),
                 Deadline.after(new SystemTime(), patience));
@@ -68,11 +68,17 @@ class RenewedAuthoritiesTest {
                         "KUBERNETES_SERVICE_PORT",
                         Integer.toString(server.getAddress().getPort()));
         try (Api api = new Api(settings, Credentials.of(settings, environment, account))) {
-            assertThat(asked(api).toString())
-                    .contains("TLS failure: the peer's certificate is not trusted");
+            // A refusal takes the whole deadline, and a JVM's first handshake can take longer.
+            Eventually.await(
+                    "a handshake is refused",
+                    () ->
+                            asked(api, 3)
+                                    .toString()
+                                    .contains(
+                                            "TLS failure: the peer's certificate is not trusted"));
             Files.writeString(authorities, Files.readString(now.ca()));
             Files.setLastModifiedTime(authorities, FileTime.from(Instant.now().plusSeconds(5)));
-            assertThat(asked(api)).isInstanceOf(Answer.Answered.class);
+            assertThat(asked(api, 60)).isInstanceOf(Answer.Answered.class);
         } finally {
             server.stop(0);
         }
