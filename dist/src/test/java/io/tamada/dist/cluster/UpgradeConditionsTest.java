@@ -106,6 +106,15 @@ class UpgradeConditionsTest {
         mounts.run("mount --bind %1$s %1$s".formatted(wal));
         leader.query("ALTER SYSTEM SET synchronous_standby_names = '" + held + "'");
         leader.query("SELECT pg_reload_conf()");
+        Path spool =
+                Path.of(
+                        held.data() + ".unarchived",
+                        leader.query("SELECT system_identifier FROM pg_control_system()"));
+        String segment = "000000010000000000000001";
+        Files.createFile(
+                Files.createDirectories(spool.resolve("archive_status"))
+                        .resolve(segment + ".ready"));
+        Files.createFile(spool.resolve(segment));
         Software.Result result =
                 cluster.control("", "upgrade", "--bin-dir", programs(17).toString(), "--check");
         assertThat(result.code()).isEqualTo(1);
@@ -113,6 +122,7 @@ class UpgradeConditionsTest {
                 .contains(
                         wal + " is a mount point",
                         "commits would wait",
+                        "1 WAL files from before a change of roles",
                         "including max_wal_size",
                         "no failover until --finish");
     }

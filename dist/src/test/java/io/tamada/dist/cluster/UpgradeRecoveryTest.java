@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@SuppressWarnings("NullAway.Init") // each test starts its own kind of cluster
 class UpgradeRecoveryTest {
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();

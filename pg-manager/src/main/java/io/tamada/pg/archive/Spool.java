@@ -37,6 +37,11 @@ public final class Spool {
         return new Spool(instance.data, control.systemId());
     }
 
+    /// Returns the number of files that wait.
+    public int size() throws IOException {
+        return queue.waiting().size();
+    }
+
     static Path root(DataDirectory data) {
         return data.root().resolveSibling(data.root().getFileName() + ".unarchived");
     }

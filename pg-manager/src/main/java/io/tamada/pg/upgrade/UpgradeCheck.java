@@ -5,6 +5,7 @@ import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.Credentials;
+import io.tamada.pg.archive.Spool;
 import io.tamada.pg.bootstrap.ReplicaMethod;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.process.DetachedLauncher;
@@ -98,6 +99,7 @@ final class UpgradeCheck {
         boolean runnable = remarks.isEmpty();
         StorageCheck storage = new StorageCheck(instance, from, to, remarks);
         attempt("the directories cannot be checked", storage::checkDirectories);
+        attempt("the unarchived WAL cannot be checked", this::checkSpool);
         attempt(
                 "PostgreSQL cannot be queried",
                 () -> {
@@ -281,6 +283,16 @@ final class UpgradeCheck {
             warning(
                     "this standby has " + waiting + " WAL files that are not archived",
                     "wait for them; otherwise they are kept in a directory named *.unarchived-ID");
+        }
+    }
+
+    /// Nothing would deliver these files once the system identifier has changed.
+    private void checkSpool() throws IOException, InterruptedException {
+        int waiting = Spool.of(instance).size();
+        if (waiting > 0) {
+            problem(
+                    waiting + " WAL files from before a change of roles are not archived",
+                    "resolve the alarm wal_not_archived; the backups of the old version need them");
         }
     }
 
