@@ -67,24 +67,23 @@ class ClusterHealthTest {
                         .formatted(position, more));
     }
 
+    private HealthFacts facts() {
+        return HealthFacts.collect(
+                "demo",
+                view.build(),
+                ClusterSettings.of(ConfigDocument.of(config)),
+                dcsReachable,
+                (members, _) ->
+                        members.stream()
+                                .map(m ->
+                                        reports.getOrDefault(
+                                                m.name(), MemberReport.unreachable("timed out")))
+                                .toList());
+    }
+
     /// Also checks that no text has a gap in it.
     private ClusterHealth expect(State state, String... reasons) {
-        ClusterHealth health =
-                ClusterHealth.of(
-                        HealthFacts.collect(
-                                "demo",
-                                view.build(),
-                                ClusterSettings.of(ConfigDocument.of(config)),
-                                dcsReachable,
-                                (members, _) ->
-                                        members.stream()
-                                                .map(m ->
-                                                        reports.getOrDefault(
-                                                                m.name(),
-                                                                MemberReport.unreachable(
-                                                                        "timed out")))
-                                                .toList()),
-                        voters);
+        ClusterHealth health = ClusterHealth.of(facts(), voters);
         assertThat(health.reasons())
                 .extracting(r -> r.about() + " " + r.alarm().code())
                 .containsExactlyInAnyOrder(reasons);
@@ -102,6 +101,31 @@ class ClusterHealthTest {
         assertThat(health.summary()).isEqualTo("healthy, 3 of 3 members healthy");
         assertThat(health.failover().sentence())
                 .isEqualTo("A failover would promote b (or c) and could lose the latest commits");
+    }
+
+    @Test
+    void commitsSurviveTheLeadersSiteOnlyIfAnotherSiteMustAcknowledge() {
+        Map.of(A, "east", B, "east", C, "west")
+                .forEach((name, site) ->
+                        view.member(
+                                MemberStatus.builder(name)
+                                        .extra(ConfigDocument.of(Map.of(MemberStatus.SITE, site)))
+                                        .build()));
+        assertThat(survivesSiteLoss(List.of(C), 0)).as("asynchronous").isFalse();
+        config.put("synchronous_mode", "quorum");
+        assertThat(survivesSiteLoss(List.of(C), 0)).isTrue();
+        assertThat(survivesSiteLoss(List.of(B), 0)).isFalse();
+        assertThat(survivesSiteLoss(List.of(B, C), 0)).isTrue();
+        assertThat(survivesSiteLoss(List.of(B, C), 1)).isFalse();
+    }
+
+    private boolean survivesSiteLoss(List<MemberName> standbys, int quorum) {
+        view.sync(SyncState.of(A, standbys, quorum));
+        return Claim.all(facts(), voters).stream()
+                .filter(claim -> claim.id().equals("commits_survive_site_loss"))
+                .findFirst()
+                .orElseThrow()
+                .isProven();
     }
 
     @Test

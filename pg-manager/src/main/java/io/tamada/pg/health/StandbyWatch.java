@@ -19,18 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
-    /// `pg_stat_activity` is read only if a spare standby is ahead.
-    private static final String QUERY =
-            """
-            SELECT count(*) FILTER (WHERE sync) AS standbys, count(*) FILTER (WHERE NOT sync) AS spares,
-              CASE WHEN min(lsn) FILTER (WHERE sync) < max(lsn) FILTER (WHERE NOT sync)
-                THEN CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' OR %s) THEN min(lsn) FILTER (WHERE sync) END
-              END::text AS blocked_at
-            FROM (SELECT sync_state IN ('sync', 'quorum') AS sync, CASE current_setting('synchronous_commit')
-                WHEN 'remote_apply' THEN replay_lsn::pg_lsn WHEN 'remote_write' THEN write_lsn::pg_lsn ELSE flush_lsn::pg_lsn END - '0/0'::pg_lsn AS lsn
-              FROM pg_stat_replication WHERE state = 'streaming') s\
-            """;
-
     /// @param standbys how many synchronous standbys the last probe has found
     private record Target(int version, long standbys) {}
 
@@ -103,12 +91,26 @@ public final class StandbyWatch implements AutoCloseable {
         }
     }
 
+    /// `pg_stat_activity` is read only if a spare standby is ahead.
+    private static String query(String alsoWaits) {
+        return """
+        SELECT count(*) FILTER (WHERE sync) AS standbys, count(*) FILTER (WHERE NOT sync) AS spares,
+          CASE WHEN min(lsn) FILTER (WHERE sync) < max(lsn) FILTER (WHERE NOT sync)
+            THEN CASE WHEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' OR %s) THEN min(lsn) FILTER (WHERE sync) END
+          END::text AS blocked_at
+        FROM (SELECT sync_state IN ('sync', 'quorum') AS sync, CASE current_setting('synchronous_commit')
+            WHEN 'remote_apply' THEN replay_lsn::pg_lsn WHEN 'remote_write' THEN write_lsn::pg_lsn ELSE flush_lsn::pg_lsn END - '0/0'::pg_lsn AS lsn
+          FROM pg_stat_replication WHERE state = 'streaming') s\
+        """
+                .formatted(alsoWaits);
+    }
+
     /// Before PostgreSQL 10 the wait has no event, so a flush that is behind stands for it.
     private Sample sample(int version) throws SQLException {
         String query =
                 OldNames.in(
                         version,
-                        QUERY.formatted(
+                        query(
                                 version < 100_000
                                         ? "current_setting('synchronous_commit') = 'on'"
                                         : "false"));

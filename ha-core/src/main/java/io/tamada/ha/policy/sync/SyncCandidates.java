@@ -47,8 +47,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         Stalls stalls = ReplicationState.stalls(d, p.position(), eligible);
         List<Row> rows = eligible.stream().sorted(Comparator.comparing(stalls::standing)).toList();
         // A quorum takes further standbys only if they can be promoted. The fastest ones
-        // acknowledge, so
-        // it takes none from outside the preferred sites.
+        // acknowledge, so it takes none from outside the preferred sites.
 
         Set<MemberName> active = new TreeSet<>();
         for (Row row : rows) {
