@@ -33,10 +33,7 @@ module io.tamada.ha {
             io.tamada.dcs;
     exports io.tamada.ha.port;
     exports io.tamada.ha.reconcile;
-    exports io.tamada.ha.storage to
-            io.tamada.dcs.raft,
-            io.tamada.node,
-            io.tamada.pg;
+    exports io.tamada.ha.storage;
     exports io.tamada.ha.time;
     exports io.tamada.ha.upgrade to
             io.tamada.client,

@@ -1,4 +1,4 @@
-/// Durable changes to files, for all modules. Not part of the public API.
+/// Durable changes to files, also for DCS backends that store their own data.
 @NullMarked
 package io.tamada.ha.storage;
 
