@@ -300,7 +300,7 @@ final class Etcd3Store implements KeyValueStore {
 
     /// A renewal does not go through Raft, so a stalled former etcd leader can acknowledge it while
     /// its successor lets the lease expire. It therefore counts only if a linearizable read
-    /// afterwards finds the same Raft term. Any later leader starts the TTL anew.
+    /// afterwards finds the same Raft term. Any later leader restarts the TTL.
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
