@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console in a real browser, before a real cluster. Screenshots are left in `target/console`.
+/// Run with `-Dconsole.rewrite` to replace the one in the manual.
 @Tag("integration")
 @Tag("full")
 class ConsoleTest {
@@ -270,6 +271,27 @@ class ConsoleTest {
                 look(scheme, width);
             }
         }
+    }
+
+    @Test
+    void theManualsScreenshotShowsAHealthyCluster() throws IOException {
+        awaitSummary("good", "3 of 3 members healthy");
+        Eventually.await("the lease is shown", () -> text("#lease-left").endsWith(" s"));
+        assertThat(text("#failover")).contains("failover");
+
+        String bottom =
+                browser.run(
+                        """
+                        const members = [...document.querySelectorAll('.member')];
+                        return Math.ceil(Math.max(...members.map(m => m.getBoundingClientRect().bottom)))
+                        """);
+        int margin = 20;
+        browser.use("light", DESKTOP, Integer.parseInt(bottom) + margin);
+        Path images =
+                System.getProperty("console.rewrite") == null
+                        ? Path.of("target", "console")
+                        : Path.of("..", "docs", "images");
+        browser.screenshot(Files.createDirectories(images).resolve("console.png"));
     }
 
     @Test
