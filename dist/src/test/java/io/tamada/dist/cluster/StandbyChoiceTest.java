@@ -8,7 +8,9 @@ import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,6 +54,58 @@ class StandbyChoiceTest {
         }
 
         assertThat(cluster.awaitPrimaryAmong(spare).query("SELECT i FROM t")).isEqualTo("1");
+    }
+
+    /// Until the old standby's WAL sender has read the new names, PostgreSQL ignores the reports of
+    /// the new standby. Nothing but the agent causes another report here.
+    @Test
+    void commitsAreReleasedWhenAWalSenderReadsTheNamesLate() throws Exception {
+        Cluster cluster =
+                clusters.in(folder)
+                        .dynamic("synchronous_mode: true")
+                        .parameters(
+                                "wal_sender_timeout: 0",
+                                "wal_receiver_timeout: 0",
+                                "wal_receiver_status_interval: 1h",
+                                "autovacuum: 'off'")
+                        .build();
+        cluster.member("pg1").start();
+        cluster.member("pg2").start();
+        cluster.awaitSynchronousStandby();
+        // Among equal priorities, the WAL sender that started first wins.
+        Member spare = cluster.member("pg3");
+        spare.start();
+        cluster.awaitHealthy();
+        Member primary = cluster.awaitPrimary();
+        ProcessHandle sender = process(primary, "pg_stat_replication WHERE sync_state = 'sync'");
+        ProcessHandle writer =
+                process(primary, "pg_stat_activity WHERE backend_type = 'background writer'");
+        FutureTask<String> commit = new FutureTask<>(() -> primary.query("CREATE TABLE t ()"));
+        Freezer.freeze(writer);
+        Freezer.freeze(sender);
+        try {
+            Thread.ofVirtual().start(commit);
+            Eventually.await(
+                    "the agent has changed the names",
+                    () -> primary.log().contains("standbys [pg3] to confirm"));
+            String end = primary.query("SELECT pg_current_wal_insert_lsn()");
+            String reported =
+                    "SELECT max(replay_lsn) >= '%s' FROM pg_stat_replication".formatted(end);
+            Eventually.await(
+                    "the new standby has reported", () -> primary.query(reported).equals("t"));
+            assertThat(commit).isNotDone();
+
+            Freezer.thaw(sender);
+
+            assertThat(commit).succeedsWithin(Cluster.TIMEOUT);
+        } finally {
+            List.of(sender, writer).forEach(Freezer::thaw);
+        }
+    }
+
+    private static ProcessHandle process(Member member, String from) throws SQLException {
+        return ProcessHandle.of(Long.parseLong(member.query("SELECT pid FROM " + from)))
+                .orElseThrow();
     }
 
     @Test

@@ -80,7 +80,7 @@ public final class SynchronousNames {
             writer.reload(instance, by);
             callbacks.call(instance.settings, Callbacks.Event.ON_RELOAD, role);
             if (!standby && !names.isEmpty()) {
-                releaseWaiters(instance);
+                WaitingCommits.release(instance.sql);
             }
             if (!names.equals(synchronousNames(instance))) {
                 return new OrderResult.Failed(
@@ -111,16 +111,5 @@ public final class SynchronousNames {
             Thread.sleep(ConfigWriter.POLL);
         }
         return true;
-    }
-
-    /// PostgreSQL rechecks waiting commits when a standby reports, not when the names change. A
-    /// standby that has caught up reports only every ten seconds. A WAL record makes it report
-    /// immediately.
-    private static void releaseWaiters(PostgresInstance instance) {
-        try {
-            instance.sql.execute("SELECT pg_logical_emit_message(false, 'tamada', '')");
-        } catch (SQLException e) {
-            // They are released a few seconds later.
-        }
     }
 }

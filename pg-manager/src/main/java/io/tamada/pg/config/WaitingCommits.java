@@ -1,0 +1,46 @@
+package io.tamada.pg.config;
+
+import io.tamada.pg.sql.KeptSession;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/// Releases the commits that a changed `synchronous_standby_names` no longer holds back.
+///
+/// PostgreSQL rechecks them when a standby reports, not when the names change. A standby that has
+/// caught up reports only every ten seconds, or when it gets a WAL record. The report has no effect
+/// until the WAL senders of both the old and the new standby have read the names, so one record may
+/// not be enough.
+final class WaitingCommits {
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final int REPEATS = 8;
+
+    private static final String WRITE_WAL = "SELECT pg_logical_emit_message(false, 'tamada', '')";
+    private static final String IF_COMMITS_WAIT =
+            " WHERE EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')";
+
+    private WaitingCommits() {}
+
+    /// Writes a record now, and more in the background, at doubling intervals, while commits wait.
+    static void release(KeptSession session) {
+        try {
+            session.execute(WRITE_WAL);
+            Thread.ofVirtual().name("waiting-commits").start(() -> repeat(session));
+        } catch (SQLException e) {
+            // The standby's next periodic report releases them.
+        }
+    }
+
+    private static void repeat(KeptSession session) {
+        try {
+            for (int i = 0; i < REPEATS; i++) {
+                Thread.sleep(FIRST_PAUSE.multipliedBy(1L << i));
+                if (session.one(WRITE_WAL + IF_COMMITS_WAIT) == null) {
+                    return;
+                }
+            }
+        } catch (SQLException | InterruptedException e) {
+            // The server or the agent has stopped, or the next periodic report releases them.
+        }
+    }
+}
