@@ -102,6 +102,14 @@ class VanishedLeaseRulesTest {
         return follower;
     }
 
+    @Test
+    void a_failed_read_of_the_dcs_does_not_postpone_the_probe() {
+        Given follower = follower().storeSilent();
+        follower.later(Duration.ofMillis(27_500)).turn().holdsFor(Duration.ofMillis(400));
+        follower.later(Duration.ofSeconds(1)).turn().holdsFor(Duration.ofMillis(100));
+        follower.later(Duration.ofSeconds(2)).turn().holdsFor(Duration.ofSeconds(1));
+    }
+
     private static List<MemberName> asked(Turn turn) {
         return turn.steps().stream()
                 .flatMap(step ->

@@ -47,6 +47,16 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
         return left != null && left.isPositive() ? DecisionContext.shorter(wait, left) : wait;
     }
 
+    /// Shortens the pause after a failed read of the DCS, until the lease expires. If the leader's
+    /// host also led the DCS, the request falls due during the DCS's own election.
+    public static Duration limitWithoutDcs(DecisionContext d, Duration wait) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        Duration left = dueIn(d);
+        return last == null || left == null || d.hasElapsed(last.firstSeenNanos(), last.ttl())
+                ? wait
+                : DecisionContext.shorter(wait, left.isPositive() ? left : LEAD);
+    }
+
     /// Null if the leader publishes no renewals, or was probed since its last one.
     private static @Nullable Duration dueIn(DecisionContext d) {
         Heartbeat last = d.memory.cluster.heartbeat();

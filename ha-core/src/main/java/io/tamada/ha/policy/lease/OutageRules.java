@@ -14,6 +14,7 @@ import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.AgentState;
+import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.StartAttempts;
@@ -43,7 +44,9 @@ public record OutageRules(DecisionContext d, String problem) {
         }
         if (!d.permits(Rule.STOP_BEFORE_EDGE) || !writable) {
             Decision readOnly = d.permits(Rule.START_READ_ONLY) ? serveReads() : null;
-            return readOnly != null ? readOnly : d.holdFor(SOON, Rule.STORE_SILENT, problem);
+            return readOnly != null
+                    ? readOnly
+                    : d.holdFor(LeaderProbe.limitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
         }
         if (d.memory.bootstrap.isRunning()) {
             return d.holdFor(SOON, Rule.STORE_SILENT_DURING_BOOTSTRAP, problem);
