@@ -77,6 +77,12 @@ public final class Benchmark {
             if (wants(flags, "pooler")) {
                 benchmark.throughPoolers(run);
             }
+            if (wants(flags, "outages")) {
+                benchmark.outages(run, false);
+            }
+            if (wants(flags, "quorum")) {
+                benchmark.outages(run, true);
+            }
             if (wants(flags, "fencing")) {
                 benchmark.margins(run);
             }
@@ -170,6 +176,31 @@ public final class Benchmark {
                                 trial.handOverThroughPoolers(
                                         folder.resolve("pgbouncer/bin/pgbouncer")));
                 stop(contender);
+            }
+        }
+    }
+
+    /// The part `quorum` has its own timings, so it leaves out a contender that differs only in
+    /// those.
+    private void outages(int run, boolean quorum) throws InterruptedException {
+        for (Contender contender : contenders) {
+            if (quorum ? contender.timings().equals(Timings.FAST) : contender.isEmbedded()) {
+                continue;
+            }
+            String name =
+                    "run-%s%d-%d"
+                            .formatted(
+                                    quorum ? "quorum" : "outages",
+                                    run,
+                                    contenders.indexOf(contender));
+            try (Outages outages = new Outages(contender, folder.resolve(name), programs, screen)) {
+                if (quorum) {
+                    outages.withQuorum();
+                } else {
+                    outages.withOneSynchronousStandby();
+                }
+            } catch (StepFailed | IOException | SQLException | AssertionError e) {
+                failed(contender, e);
             }
         }
     }

@@ -19,7 +19,7 @@ final class Contender {
     private final Host host;
     private final Map<Measure, List<Double>> results = new EnumMap<>(Measure.class);
 
-    /// @param embedded whether it uses the embedded DCS; then no faults are injected
+    /// @param embedded whether it uses the embedded DCS; then only the part `quorum` injects faults
     /// @param host where its members run
     Contender(String title, Software software, Timings timings, boolean embedded, Host host) {
         this.title = title;

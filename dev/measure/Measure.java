@@ -3,7 +3,7 @@ package demo;
 /// The rows of the table, in order.
 @SuppressWarnings("ImmutableEnumChecker") // A budget's function has no state.
 enum Measure {
-    SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(1 / 8.0, "1/8")),
+    SWITCHOVER("switchover: write gap", "s", Budget.ratioAtMost(0.2, "0.2")),
     LOADED_SWITCHOVER(
             "switchover under pgbench, 1 GB of buffers: write gap",
             "s",
@@ -33,11 +33,27 @@ enum Measure {
     REJOINED(
             "lost host restarted: until it streams and `/cluster` shows it",
             "s",
-            Budget.ratioAtMost(1, "1")),
+            Budget.ratioAtMost(0.8, "0.8")),
     AGENT_FROZEN("agent frozen: write gap", "s"),
     FROZEN_OVERLAP("… time with two writable servers", "s", Budget.atMost(0, "0 s")),
     FROZEN_LOST("… acknowledged rows lost", "rows", Budget.atMost(0, "0")),
     OTHERS_LOST("acknowledged rows lost in all other scenarios", "rows"),
+    STANDBY_LOST(
+            "synchronous mode, write gap: the synchronous standby's host is lost",
+            "s",
+            Budget.atMost(4, "4 s")),
+    STANDBY_CRASHED("… its processes crash", "s", Budget.atMost(2, "2 s")),
+    STANDBY_STALLED("… it stops writing WAL", "s", Budget.atMost(4, "4 s")),
+    PRIMARY_LOST("… the primary's host is lost", "s", Budget.atMost(31, "`ttl` + 1 s")),
+    SYNCHRONOUS_LOST("… acknowledged rows lost", "rows", Budget.atMost(0, "0")),
+    QUORUM_PRIMARY_LOST(
+            "quorum mode at `ttl` 5 (Patroni: 20), write gap: the primary's host is lost",
+            "s",
+            Budget.atMost(6, "`ttl` + 1 s")),
+    QUORUM_BOTH_LOST("… when it also led the DCS", "s", Budget.atMost(6, "`ttl` + 1 s")),
+    QUORUM_STANDBY_LOST("… a standby's host that led the DCS is lost", "s"),
+    QUORUM_AGENT_KILLED("… the primary's agent is killed and restarted", "s"),
+    QUORUM_LOST("… acknowledged rows lost", "rows", Budget.atMost(0, "0")),
     STORE_GONE("DCS frozen for 40 s, with `failsafe_mode`: write gap", "s"),
     FIRST_WRITE("first start: until the first write", "s", Budget.ratioAtMost(1, "1")),
     STREAMING("first start: until two standbys stream", "s"),

@@ -108,7 +108,7 @@ final class Trial implements AutoCloseable {
                 () -> writers.stream().anyMatch(writer -> writer.count() > 0));
         screen.await("two standbys stream", TIMEOUT, this::isWhole);
         contender.measured(Measure.STREAMING, seconds(System.nanoTime() - began));
-        contender.measured(Measure.FIRST_WRITE, seconds(acknowledged()[0] - began));
+        contender.measured(Measure.FIRST_WRITE, seconds(acknowledged(writers)[0] - began));
         stopWriting();
     }
 
@@ -315,7 +315,7 @@ final class Trial implements AutoCloseable {
                         .max()
                         .orElseThrow();
         contender.measured(whole, seconds(longest));
-        contender.measured(extra, seconds(longest - longestGapSince(from)));
+        contender.measured(extra, seconds(longest - longestGap(writers, from)));
     }
 
     private Process pgbench(String... options) throws IOException {
@@ -392,11 +392,11 @@ final class Trial implements AutoCloseable {
                 "writes resume",
                 TIMEOUT,
                 () -> System.nanoTime() - back > 0 && isAcknowledgedSince(back));
-        contender.measured(Measure.STORE_GONE, seconds(longestGapSince(from)));
+        contender.measured(Measure.STORE_GONE, seconds(longestGap(writers, from)));
     }
 
     private boolean isAcknowledgedSince(long nanos) {
-        long[] times = acknowledged();
+        long[] times = acknowledged(writers);
         return times[times.length - 1] - nanos > 0;
     }
 
@@ -445,7 +445,7 @@ final class Trial implements AutoCloseable {
         long from = System.nanoTime();
         event.happen();
         screen.await("writes resume", TIMEOUT, () -> isAcceptedSince(from));
-        contender.measured(measure, seconds(longestGapSince(from)));
+        contender.measured(measure, seconds(longestGap(writers, from)));
         undo.happen();
         screen.await("all standbys stream", TIMEOUT, this::isWhole);
         Set<Long> missing = Acknowledged.missing(writers, cluster);
@@ -465,7 +465,7 @@ final class Trial implements AutoCloseable {
                                 && now - last.nanos() > SETTLED.toNanos());
     }
 
-    private long[] acknowledged() {
+    private static long[] acknowledged(List<NodeWriter> writers) {
         return writers.stream()
                 .flatMap(writer -> writer.rows().stream())
                 .mapToLong(NodeWriter.Row::acknowledgedNanos)
@@ -473,8 +473,9 @@ final class Trial implements AutoCloseable {
                 .toArray();
     }
 
-    private long longestGapSince(long nanos) {
-        long[] times = acknowledged();
+    /// The longest write gap that ended after the given time, in nanoseconds.
+    static long longestGap(List<NodeWriter> writers, long nanos) {
+        long[] times = acknowledged(writers);
         long longest = 0;
         for (int i = times.length - 1; i > 0 && times[i] - nanos > 0; i--) {
             longest = Math.max(longest, times[i] - times[i - 1]);
