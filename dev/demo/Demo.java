@@ -57,23 +57,25 @@ public final class Demo {
     }
 
     /// @param arguments working directory, distribution, PostgreSQL binary directory, number of
-    ///   members, then any of `sync`, `keep`, `check`, `pooler`, `upgrade`
+    ///   members, then any of `sync`, `async`, `keep`, `check`, `pooler`, `upgrade`
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.ROOT);
         Path folder = Path.of(arguments[0]);
         List<String> flags = List.of(arguments).subList(4, arguments.length);
-        boolean synchronous = flags.contains("sync");
+        boolean faults = !flags.contains("pooler") && !flags.contains("upgrade");
+        boolean quorum = faults && !flags.contains("sync") && !flags.contains("async");
+        boolean synchronous = quorum || flags.contains("sync");
         Cluster cluster =
                 new ClusterBuilder(
                                 folder,
                                 Software.tamada(Path.of(arguments[1])),
                                 Path.of(arguments[2]))
                         .members(Integer.parseInt(arguments[3]))
-                        .timings(
-                                flags.contains("pooler") || flags.contains("upgrade")
-                                        ? Timings.TESTS
-                                        : Timings.FAST)
-                        .dynamic("synchronous_mode: " + synchronous)
+                        .timings(faults ? Timings.FAST : Timings.TESTS)
+                        .dynamic(
+                                quorum
+                                        ? "{synchronous_mode: quorum, failsafe_mode: quorum}"
+                                        : "synchronous_mode: " + synchronous)
                         .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));
         Runtime.getRuntime().addShutdownHook(cleanUp);

@@ -19,13 +19,17 @@ raft:
 # Used only when the cluster is bootstrapped. Afterwards, change these settings with `tamadactl edit-config`.
 bootstrap:
   dcs:
-    profile: default        # fast: fail over from a lost host after 5 s instead of 30 s
-    maximum_lag_on_failover: 1MB
-    # synchronous_mode: quorum   # a failover loses no acknowledged commit
+    profile: fast              # fail over after 5 s; `default` (30 s) suits distant or overloaded hosts
+    synchronous_mode: quorum   # a commit waits for either standby, so a failover loses none
+    failsafe_mode: quorum      # without the DCS, the primary keeps running while it reaches a standby
     postgresql:
       use_pg_rewind: true
       parameters: {max_connections: 100, shared_buffers: 1GB}
   initdb: [data-checksums, {encoding: UTF8}]
+
+# Used if the host has a watchdog device. The default margin of 5 s needs a longer lease.
+watchdog:
+  safety_margin: 1
 
 postgresql:
   listen: 0.0.0.0:5432
