@@ -14,8 +14,6 @@ module io.tamada.client {
     exports io.tamada.client.jdbc;
     exports io.tamada.client.internal to
             io.tamada.ctl;
-    exports io.tamada.client.internal.chaos to
-            io.tamada.ctl;
     exports io.tamada.client.internal.config to
             io.tamada.ctl;
     exports io.tamada.client.internal.journal to

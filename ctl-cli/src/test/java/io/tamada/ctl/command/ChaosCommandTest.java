@@ -2,11 +2,11 @@ package io.tamada.ctl.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.client.internal.chaos.ChaosFault;
-import io.tamada.client.internal.chaos.ChaosReport;
-import io.tamada.client.internal.chaos.ChaosRun;
 import io.tamada.ctl.Bench;
 import io.tamada.ctl.Golden;
+import io.tamada.ctl.chaos.ChaosFault;
+import io.tamada.ctl.chaos.ChaosReport;
+import io.tamada.ctl.chaos.ChaosRun;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;

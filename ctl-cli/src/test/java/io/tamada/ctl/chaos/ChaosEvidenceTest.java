@@ -1,4 +1,4 @@
-package io.tamada.client.internal.chaos;
+package io.tamada.ctl.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +42,14 @@ class ChaosEvidenceTest {
     @Test
     void whatIsNotThereAnyMoreIsLost() {
         ChaosEvidence evidence = new ChaosEvidence(List.of(rows(0, 0, 0.3), rows(1000, 1, 1.2)));
-        assertThat(evidence.lost(Set.of(0L, 1L, 1000L, 1001L))).isEqualTo(1);
+        assertThat(evidence.lost(Set.of(0L, 1L, 1000L, 1001L)))
+                .extracting(ChaosWriter.Row::id)
+                .containsExactly(2L);
+    }
+
+    @Test
+    void oneCommitOnASecondServerIsASplitBrain() {
+        assertThat(new ChaosEvidence(List.of(rows(0, 0, 5), rows(1000, 3, 3.1))).overlap())
+                .isPositive();
     }
 }

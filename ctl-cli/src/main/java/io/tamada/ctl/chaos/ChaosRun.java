@@ -1,4 +1,4 @@
-package io.tamada.client.internal.chaos;
+package io.tamada.ctl.chaos;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.internal.ClusterAccess;
@@ -14,15 +14,12 @@ import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Injects faults one at a time while a client writes to each member, and measures their effect.
@@ -34,7 +31,7 @@ public final class ChaosRun implements AutoCloseable {
     /// The time for all replicas to stream again after a fault, in addition to the lease expiry.
     private static final Duration RECOVERY = Duration.ofMinutes(3);
 
-    private static final long IDS_EACH = 1_000_000_000L;
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
     /// The result of one fault.
     ///
@@ -79,13 +76,14 @@ public final class ChaosRun implements AutoCloseable {
                 "CREATE TABLE " + ChaosWriter.TABLE + " (id bigint PRIMARY KEY)",
                 program("true"));
         for (MemberStatus member : view.members()) {
+            UrlAddress server = address(member);
             writers.add(
                     new ChaosWriter(
                             member.name().value(),
-                            client,
-                            address(member),
-                            time,
-                            writers.size() * IDS_EACH));
+                            writers.size(),
+                            () -> client.connect(server),
+                            WRITE_INTERVAL,
+                            time));
         }
     }
 
@@ -150,7 +148,7 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private ChaosEvidence evidence() {
-        return new ChaosEvidence(writers.stream().map(ChaosWriter::rows).toList());
+        return ChaosEvidence.of(writers);
     }
 
     // ---- Fault injection
@@ -288,18 +286,12 @@ public final class ChaosRun implements AutoCloseable {
         if (leader == null) {
             return lostBefore;
         }
-        Set<Long> there = new HashSet<>();
-        try (Connection connection = client.connect(address(leader));
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT id FROM " + ChaosWriter.TABLE)) {
-            while (rows.next()) {
-                there.add(rows.getLong(1));
-            }
+        try (Connection connection = client.connect(address(leader))) {
+            return written.lost(ChaosWriter.stored(connection)).size();
         } catch (SQLException e) {
             access.progress().warning("could not count the rows: " + Errors.text(e));
             return lostBefore;
         }
-        return written.lost(there);
     }
 
     @Override

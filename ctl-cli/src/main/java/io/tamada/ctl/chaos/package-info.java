@@ -1,5 +1,5 @@
 /// Fault injection for test clusters. Not part of the API.
 @NullMarked
-package io.tamada.client.internal.chaos;
+package io.tamada.ctl.chaos;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.tamada.client.internal.chaos;
+package io.tamada.ctl.chaos;
 
 import io.tamada.client.Verdict;
 import java.time.Duration;

@@ -1,4 +1,4 @@
 @NullMarked
-package io.tamada.client.internal.chaos;
+package io.tamada.ctl.chaos;
 
 import org.jspecify.annotations.NullMarked;

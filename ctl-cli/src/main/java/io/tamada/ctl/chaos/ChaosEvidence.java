@@ -1,0 +1,102 @@
+package io.tamada.ctl.chaos;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// Computes write downtime, data loss and split-brain from the acknowledged rows.
+///
+/// @param written the acknowledged rows of each server, in write order
+public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
+
+    /// A split-brain of two servers, given by their positions in [#written].
+    public record Overlap(int one, int other, long fromNanos, Duration length) {}
+
+    /// What these writers have seen so far.
+    public static ChaosEvidence of(List<ChaosWriter> writers) {
+        return new ChaosEvidence(writers.stream().map(ChaosWriter::rows).toList());
+    }
+
+    /// The longest interval in which no server acknowledged a row.
+    ///
+    /// @param fromNanos earlier rows are ignored
+    public Duration gap(long fromNanos, long untilNanos) {
+        List<ChaosWriter.Row> all =
+                written.stream()
+                        .flatMap(List::stream)
+                        .filter(r -> r.doneNanos() >= fromNanos && r.doneNanos() <= untilNanos)
+                        .sorted(Comparator.comparingLong(ChaosWriter.Row::doneNanos))
+                        .toList();
+        long longest = 0;
+        long last = fromNanos;
+        for (ChaosWriter.Row row : all) {
+            longest = Math.max(longest, row.doneNanos() - last);
+            last = row.doneNanos();
+        }
+        return Duration.ofNanos(Math.max(longest, untilNanos - last));
+    }
+
+    /// The acknowledged rows that no longer exist.
+    public List<ChaosWriter.Row> lost(Set<Long> there) {
+        return written.stream().flatMap(List::stream).filter(r -> !there.contains(r.id())).toList();
+    }
+
+    /// For how long two servers provably accepted writes at once.
+    public Duration overlap() {
+        return overlaps().stream().map(Overlap::length).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /// When two servers provably accepted writes at once: one acknowledged a row that was sent
+    /// after a row of the other, and the other acknowledged a further row later.
+    public List<Overlap> overlaps() {
+        List<List<WritePeriod>> periods = written.stream().map(ChaosEvidence::periods).toList();
+        List<Overlap> found = new ArrayList<>();
+        for (int i = 0; i < periods.size(); i++) {
+            for (int j = i + 1; j < periods.size(); j++) {
+                for (WritePeriod a : periods.get(i)) {
+                    for (WritePeriod b : periods.get(j)) {
+                        long from = Math.max(a.firstDone, b.firstDone);
+                        long length = Math.min(a.lastSent, b.lastSent) - from;
+                        if (length > 0 || a.contains(b) || b.contains(a)) {
+                            found.add(
+                                    new Overlap(i, j, from, Duration.ofNanos(Math.max(length, 1))));
+                        }
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Consecutive writes of one server, without a pause long enough for a role change.
+    private record WritePeriod(long firstSent, long firstDone, long lastSent, long lastDone) {
+        boolean contains(WritePeriod other) {
+            return other.firstSent >= firstDone && other.lastDone <= lastSent;
+        }
+    }
+
+    private static final long PAUSE_NANOS = 1_000_000_000L;
+
+    private static List<WritePeriod> periods(List<ChaosWriter.Row> rows) {
+        List<WritePeriod> periods = new ArrayList<>();
+        for (ChaosWriter.Row row : rows) {
+            WritePeriod open = periods.isEmpty() ? null : periods.getLast();
+            if (open != null && row.doneNanos() - open.lastDone <= PAUSE_NANOS) {
+                periods.set(
+                        periods.size() - 1,
+                        new WritePeriod(
+                                open.firstSent, open.firstDone, row.sentNanos(), row.doneNanos()));
+            } else {
+                periods.add(
+                        new WritePeriod(
+                                row.sentNanos(),
+                                row.doneNanos(),
+                                row.sentNanos(),
+                                row.doneNanos()));
+            }
+        }
+        return periods;
+    }
+}
