@@ -20,13 +20,18 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <!-- Files that are older than this check. -->
-    <errorprone.excluded>.*/dev/(faults/.*|load/.*|demo/(Screen|Record).java)</errorprone.excluded>
+    <errorprone.excluded>.*/dev/(faults/(Acknowledged|NodeWriter|Overlap|Chronicle|Clocks|EtcdStore|Flags|Network|Report).java|load/.*|demo/(Screen|Record).java)</errorprone.excluded>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-ctl-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>
@@ -40,6 +45,7 @@
           <!-- The files directly in dev/ are single-file programs. -->
           <includes>
             <include>*/*.java</include>
+            <include>faults/*/*.java</include>
           </includes>
         </configuration>
       </plugin>
@@ -50,10 +56,19 @@
           <java>
             <includes>
               <include>*/*.java</include>
+              <include>faults/*/*.java</include>
             </includes>
             <!-- Files that are older than this check. -->
             <excludes>
-              <exclude>faults/*</exclude>
+              <exclude>faults/Acknowledged.java</exclude>
+              <exclude>faults/NodeWriter.java</exclude>
+              <exclude>faults/Overlap.java</exclude>
+              <exclude>faults/Chronicle.java</exclude>
+              <exclude>faults/Clocks.java</exclude>
+              <exclude>faults/EtcdStore.java</exclude>
+              <exclude>faults/Flags.java</exclude>
+              <exclude>faults/Network.java</exclude>
+              <exclude>faults/Report.java</exclude>
               <exclude>load/*</exclude>
               <exclude>demo/Demo.java</exclude>
               <exclude>demo/Record.java</exclude>

@@ -1,127 +1,249 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
-import io.tamada.harness.Host;
-import io.tamada.harness.Software;
-import io.tamada.harness.Timings;
+import io.tamada.harness.Member;
+import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
-/// A cluster and the parts of its environment into which faults can be injected.
-///
-/// @param server the etcd server; empty with the embedded DCS
-/// @param kinds the faults that may be injected
-record Arena(
-        Cluster cluster,
-        Network network,
-        Clocks clocks,
-        Optional<EtcdStore> server,
-        List<Fault.Kind> kinds) {
+/// One cluster as in production, with its clients and its backups.
+@NullMarked
+final class Arena {
 
-    static final int SIZE = 3;
+    /// The access rules before any user is revoked.
+    static final List<String> ACCESS =
+            List.of(
+                    "local all all scram-sha-256",
+                    "host all postgres all reject",
+                    "hostssl all all all scram-sha-256",
+                    "hostssl replication replicator all scram-sha-256");
 
-    /// The working directory, and the locations of the software.
-    record Folders(Path root, Path distribution, Path postgresPrograms) {}
+    private final Lab lab;
+    private final Setup setup;
+    private final Path folder;
+    private final Cluster cluster;
+    private final EtcdStore etcd;
+    private final Repository repository;
+    private final Clients clients;
+    private final List<Machine> machines = new ArrayList<>();
+    private final Logs logs = new Logs(machines);
+    private final List<String> revoked = new CopyOnWriteArrayList<>();
+    private final ExecutorService watchers = Executors.newCachedThreadPool();
 
-    static Arena build(Folders folders, Flags flags) throws IOException, InterruptedException {
-        List<Fault.Kind> kinds = Fault.Kind.of(means(flags), flags.list("only"));
-        Optional<String> etcd = flags.value("etcd");
-        Clocks clocks =
-                new Clocks(flags.value("clock").orElse(""), folders.root().resolve("clocks"));
-        Network network = Network.of(SIZE + (etcd.isPresent() ? 1 : 0), flags.has("divided"));
-        try {
-            List<Host> hosts = new ArrayList<>();
-            for (int i = 0; i < SIZE; i++) {
-                List<String> enter = new ArrayList<>(flags.words("as"));
-                enter.addAll(clocks.enter(i));
-                hosts.add(network.host(i, enter));
-            }
-            Optional<EtcdStore> server = Optional.empty();
-            if (etcd.isPresent()) {
-                Path own = Files.createDirectories(folders.root().resolve("store"));
-                server =
-                        Optional.of(
-                                new EtcdStore(
-                                        own, etcd.get(), network.host(SIZE, flags.words("as"))));
-            }
-            Arena arena =
-                    new Arena(
-                            cluster(folders, flags, hosts, server), network, clocks, server, kinds);
-            if (flags.value("owner").isPresent()) {
-                new ProcessBuilder(
-                                "chown",
-                                "-R",
-                                flags.value("owner").get() + ":",
-                                folders.root().toString())
-                        .start()
-                        .waitFor();
-            }
-            return arena;
-        } catch (IOException e) {
-            network.close();
-            throw e;
-        }
+    /// Work that may fail in any way.
+    interface Work {
+        void run() throws Exception;
     }
 
-    private static Cluster cluster(
-            Folders folders, Flags flags, List<Host> hosts, Optional<EtcdStore> server)
-            throws IOException {
+    Arena(Lab lab, Setup setup, Path folder) throws IOException, InterruptedException {
+        this.lab = lab;
+        this.setup = setup;
+        this.folder = folder;
+        etcd =
+                new EtcdStore(
+                        Files.createDirectories(folder.resolve("store")),
+                        lab.path("etcd").toString(),
+                        lab.host(Lab.SIZE));
+        repository = new Repository(lab, folder);
+        clients = new Clients(lab.ca());
+        // Segments are small and short-lived, so that every round crosses several.
         ClusterBuilder builder =
-                new ClusterBuilder(
-                                folders.root(),
-                                Software.tamada(folders.distribution()),
-                                folders.postgresPrograms())
-                        .hosts(hosts)
-                        .timings(Timings.FAST)
-                        .dynamic("synchronous_mode: " + flags.value("mode").orElse("false"))
-                        .dynamic("failsafe_mode: " + flags.value("failsafe").orElse("false"))
-                        .settings("lease_guard: " + (flags.has("unguarded") ? "off" : "required"));
-        server.ifPresent(builder::dcs);
-        return builder.build();
+                lab.builder(folder)
+                        .hosts(IntStream.range(0, Lab.SIZE).mapToObj(lab::host).toList())
+                        .volume(Machine.VOLUME)
+                        .dynamic(setup.yaml())
+                        .dynamic("postgresql: {pg_hba: %s}".formatted(ACCESS))
+                        .parameters(
+                                "archive_mode: 'on'",
+                                "archive_command: 'true'",
+                                "archive_timeout: 5",
+                                "max_wal_size: 64MB",
+                                "min_wal_size: 8MB",
+                                "wal_keep_size: 16MB")
+                        .settings(
+                                "bootstrap: {initdb: [data-checksums, {encoding: UTF8}, {locale: C}, {wal-segsize: '1'}]}")
+                        .settings(
+                                "{postgresql: {pg_hba: null}, lease_guard: %s}"
+                                        .formatted(setup.guarded() ? "required" : "off"));
+        cluster = (setup.etcd() ? builder.dcs(etcd) : builder).build();
+        for (Member member : cluster.members()) {
+            Machine machine = new Machine(lab, machines.size(), member);
+            machines.add(machine);
+            machine.format();
+            Hooks.configure(member);
+            repository.configure(member);
+        }
+        lab.handOver(folder);
     }
 
-    private static EnumSet<Fault.Means> means(Flags flags) {
-        EnumSet<Fault.Means> means = EnumSet.noneOf(Fault.Means.class);
-        if (flags.has("divided")) {
-            means.add(Fault.Means.DIVISION);
+    /// Starts the cluster, turns archiving on, and starts the clients.
+    void start() throws IOException, InterruptedException {
+        watch(Duration.ofMillis(10), logs::read);
+        if (setup.etcd()) {
+            etcd.start();
         }
-        if (flags.has("disks")) {
-            means.add(Fault.Means.DISKS);
+        for (Machine machine : machines) {
+            machine.start();
         }
-        if (flags.value("etcd").isPresent()) {
-            means.add(Fault.Means.SERVER);
+        cluster.awaitHealthy();
+        persist(
+                "the schema exists",
+                () ->
+                        primary()
+                                .member()
+                                .query(Clients.SCHEMA + "CREATE EXTENSION IF NOT EXISTS amcheck"));
+        persist("the stanza exists", () -> repository.run(primary().member(), "stanza-create"));
+        persist(
+                "archiving is configured",
+                () ->
+                        cluster.configure(
+                                Map.of(
+                                        "postgresql",
+                                        Map.of(
+                                                "parameters",
+                                                Map.of(
+                                                        "archive_command",
+                                                        repository.archiveCommand())))));
+        for (Member member : cluster.members()) {
+            Eventually.await(
+                    member + " archives",
+                    () -> member.query("SHOW archive_command").equals(repository.archiveCommand()));
         }
-        if (flags.value("clock").isPresent()) {
-            means.add(Fault.Means.CLOCKS);
-        }
-        return means;
+        // This also records the class cache of the command.
+        cluster.control("", "list");
+        clients.start(machines);
     }
 
-    /// Describes the setup for the report.
-    String title(Flags flags) {
-        return SIZE
-                + " members, "
-                + (server.isPresent() ? "etcd" : "embedded DCS")
-                + ", ttl "
-                + Timings.FAST.ttl()
-                + " s, synchronous_mode "
-                + flags.value("mode").orElse("false")
-                + ", failsafe_mode "
-                + flags.value("failsafe").orElse("false")
-                + ", lease guard "
-                + (flags.has("unguarded") ? "off" : "required")
-                + (flags.has("divided") ? ", network namespaces" : "")
-                + (clocks.canBeStepped() ? ", separate wall clocks" : "");
+    /// Repeats work until it succeeds, because a busy host can cause a failover at any time.
+    static void persist(String goal, Work work) {
+        Eventually.await(
+                goal,
+                () -> {
+                    work.run();
+                    return true;
+                });
     }
 
-    void close() {
-        cluster.close();
-        network.close();
+    /// Repeats an observation until the cluster is closed.
+    void watch(Duration interval, Work observation) {
+        var _ =
+                watchers.submit(() -> {
+                    while (!watchers.isShutdown()) {
+                        try {
+                            observation.run();
+                        } catch (IOException | SQLException e) {
+                            // What is down cannot be observed.
+                        }
+                        Thread.sleep(interval);
+                    }
+                    return true;
+                });
+    }
+
+    Lab lab() {
+        return lab;
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /// It runs only if the [Setup] says so.
+    EtcdStore etcd() {
+        return etcd;
+    }
+
+    Repository repository() {
+        return repository;
+    }
+
+    Clients clients() {
+        return clients;
+    }
+
+    Logs logs() {
+        return logs;
+    }
+
+    /// The users whose revocation has been reported as done. Operations add to it.
+    List<String> revoked() {
+        return revoked;
+    }
+
+    List<Machine> machines() {
+        return List.copyOf(machines);
+    }
+
+    Machine machine(String name) {
+        return machines.get(cluster.members().indexOf(cluster.member(name)));
+    }
+
+    /// Waits for a primary.
+    Machine primary() {
+        return machine(cluster.awaitPrimary().name());
+    }
+
+    /// The server that last became writable. Unlike a request, this never waits for a frozen
+    /// member.
+    Machine lastPrimary() {
+        return logs.last(Logs.WRITABLE).machine();
+    }
+
+    /// The IDs of the primary's rows.
+    Set<Long> rows() {
+        return Eventually.value(
+                "the primary returns its rows",
+                Cluster.TIMEOUT,
+                () -> {
+                    try (Connection connection = primary().member().connect("postgres")) {
+                        return ChaosWriter.stored(connection);
+                    }
+                });
+    }
+
+    /// Whether the primary runs the version that upgrades lead to.
+    boolean isUpgraded() throws IOException {
+        return Files.readString(primary().member().data().resolve("PG_VERSION"))
+                .strip()
+                .equals(lab.newVersion());
+    }
+
+    synchronized void close() throws IOException, InterruptedException {
+        if (watchers.isShutdown()) {
+            return;
+        }
+        watchers.shutdownNow();
+        for (Machine machine : machines) {
+            Machine.Hold _ = machine.kill();
+        }
+        etcd.stop();
+        clients.close();
+        repository.setReachable(true);
+        for (Machine machine : machines) {
+            machine.discardDisk();
+        }
     }
 }

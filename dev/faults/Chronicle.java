@@ -1,20 +1,29 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The faults, round results and violations of a run, in chronological order.
 final class Chronicle {
 
     private final long startNanos = System.nanoTime();
-    private final List<Entry> faults = new ArrayList<>();
+    private final List<Entry> faults = new CopyOnWriteArrayList<>();
     private final List<Round> rounds = new ArrayList<>();
-    private final List<String> violations = new ArrayList<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private final Map<String, Integer> remedies = new TreeMap<>();
+    private final List<ChaosEvidence.Overlap> overlaps = new ArrayList<>();
+    private final Set<Long> lost = new HashSet<>();
 
     /// @param written the time from the end of the last fault until writes resumed
     /// @param converged the further time until all standbys streamed
-    record Round(Duration written, Duration converged, int lost) {}
+    record Round(Duration written, Duration converged) {}
 
     /// A fault with its start and end times.
     static final class Entry {
@@ -57,8 +66,8 @@ final class Chronicle {
         return entry;
     }
 
-    void round(Duration written, Duration converged, int lost) {
-        rounds.add(new Round(written, converged, lost));
+    void round(Duration written, Duration converged) {
+        rounds.add(new Round(written, converged));
     }
 
     void violated(String what) {
@@ -84,5 +93,24 @@ final class Chronicle {
 
     List<String> violations() {
         return List.copyOf(violations);
+    }
+
+    /// Counts an alarm on which the operator had to act.
+    void remedy(String code) {
+        remedies.merge(code, 1, Integer::sum);
+    }
+
+    Map<String, Integer> remedies() {
+        return remedies;
+    }
+
+    /// The split-brains, to which the checks add.
+    List<ChaosEvidence.Overlap> overlaps() {
+        return overlaps;
+    }
+
+    /// The IDs of the acknowledged rows that were lost, to which the checks add.
+    Set<Long> lost() {
+        return lost;
     }
 }

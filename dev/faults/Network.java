@@ -65,6 +65,12 @@ final class Network implements AutoCloseable {
         return new Host(divided ? address(index) : Host.LOOPBACK.address(), enter);
     }
 
+    /// The processes in the namespace of this host; none without namespaces.
+    List<ProcessHandle> processes(int index) throws IOException, InterruptedException {
+        String pids = divided ? Commands.run(List.of("ip", "netns", "pids"), space(index)) : "";
+        return pids.lines().flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream()).toList();
+    }
+
     /// Drops all packets in one direction, without an error for the sender.
     void cut(int from, int to) throws IOException, InterruptedException {
         run("ip", "-n", space(from), "neighbour", "replace", address(to), "lladdr", "02:00:00:00:00:01", "dev", "eth0",
@@ -76,11 +82,7 @@ final class Network implements AutoCloseable {
     }
 
     private static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + said.strip());
-        }
+        Commands.run(List.of(command));
     }
 
     @Override

@@ -1,16 +1,17 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosEvidence;
+import io.tamada.ctl.chaos.ChaosWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The result of a run, as text and as an HTML page with a chart.
 ///
-/// @param lost the IDs of the acknowledged rows that were lost
-record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<Overlap> overlaps, Set<Long> lost) {
+/// @param coverage the table of operations and faults
+record Report(String title, Chronicle chronicle, List<ChaosWriter> writers, String coverage) {
 
     private static final int PIXELS_PER_SECOND = 12;
     private static final int LEFT = 60;
@@ -18,7 +19,7 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
     private static final long TICK_NANOS = 250_000_000L;
 
     String text() {
-        StringBuilder text = new StringBuilder("\n" + title + "\n");
+        StringBuilder text = new StringBuilder("\n" + coverage + "\n" + title + "\n");
         summary().forEach(line -> text.append("  ").append(line).append('\n'));
         chronicle.violations().forEach(violation -> text.append("VIOLATED: ").append(violation).append('\n'));
         return text.toString();
@@ -28,13 +29,12 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
         List<String> lines = new ArrayList<>();
         lines.add("rounds: " + chronicle.rounds().size() + ", faults: " + chronicle.faults().size());
         lines.add("two writable primaries: "
-                + overlaps.stream().mapToLong(overlap -> overlap.length().toMillis()).sum() + " ms, " + overlaps.size()
+                + chronicle.overlaps().stream().mapToLong(overlap -> overlap.length().toMillis()).sum() + " ms, " + chronicle.overlaps().size()
                 + " times");
-        lines.add("acknowledged rows: " + writers.stream().mapToInt(NodeWriter::count).sum() + ", lost: " + lost.size());
+        lines.add("acknowledged rows: " + writers.stream().mapToInt(ChaosWriter::count).sum() + ", lost: " + chronicle.lost().size());
         lines.add("longest time from the last fault's end until writes resume: " + longest(Chronicle.Round::written)
                 + " s, then until all standbys stream: " + longest(Chronicle.Round::converged) + " s");
-        lines.add("faults by type: " + chronicle.faults().stream()
-                .collect(Collectors.groupingBy(Chronicle.Entry::what, java.util.TreeMap::new, Collectors.counting())));
+        lines.add("alarms that needed a command: " + chronicle.remedies());
         return lines;
     }
 
@@ -45,20 +45,21 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
     String html() {
         long end = writers.stream()
                 .flatMap(writer -> writer.rows().stream())
-                .mapToLong(NodeWriter.Row::acknowledgedNanos)
+                .mapToLong(ChaosWriter.Row::doneNanos)
                 .max()
                 .orElse(chronicle.startNanos());
         int width = LEFT + x(end) + 40;
         StringBuilder svg = new StringBuilder();
-        for (int i = 0; i < writers.size(); i++) {
-            lane(svg, writers.get(i), 30 + i * LANE, end);
+        List<String> names = writers.stream().map(ChaosWriter::name).distinct().toList();
+        for (String name : names) {
+            int y = 30 + names.indexOf(name) * LANE;
+            svg.append("<text x='4' y='%d'>%s</text>\n".formatted(y + 30, escape(name)));
+            faults(svg, name, y);
+            writers.stream().filter(writer -> writer.name().equals(name)).forEach(writer -> lane(svg, writer, y, end));
         }
-        int below = 30 + writers.size() * LANE;
-        svg.append("<text x='4' y='%d'>store</text>\n".formatted(below + 12));
-        faults(svg, "store", below);
-        for (Overlap overlap : overlaps) {
-            box(svg, overlap.fromNanos(), overlap.fromNanos() + overlap.length().toNanos(), 22, writers.size() * LANE, "overlap",
-                    overlap.one() + " and " + overlap.other() + ": " + overlap.length().toMillis() + " ms");
+        for (ChaosEvidence.Overlap overlap : chronicle.overlaps()) {
+            box(svg, overlap.fromNanos(), overlap.fromNanos() + overlap.length().toNanos(), 22, names.size() * LANE, "overlap",
+                    names.get(overlap.one()) + " and " + names.get(overlap.other()) + ": " + overlap.length().toMillis() + " ms");
         }
         for (long second = 0; second * 1_000_000_000L < end - chronicle.startNanos(); second += 10) {
             svg.append("<text x='%d' y='14'>%d s</text>\n".formatted(LEFT + second * PIXELS_PER_SECOND, second));
@@ -73,10 +74,10 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
                 .bad { color: #d00 }
                 </style>
                 <h1>Chaos</h1><p>%1$s</p><ul>%2$s</ul>
-                <p>For each member: faults (orange), the server state seen by its client (grey: down, blue: standby, green:
+                <p>For each member, the driver and PgBouncer: faults (orange), the server state seen by its client (grey: down, blue: standby, green:
                 writable), and acknowledged writes per 250 ms (red: some were lost). Red bars: two writable servers.</p>
                 <div class="line"><svg width="%3$d" height="%4$d">
-                %5$s</svg></div></html>
+                %5$s</svg></div><pre>%6$s</pre></html>
                 """.formatted(
                         escape(title),
                         summary().stream().map(line -> "<li>" + escape(line) + "</li>").collect(Collectors.joining())
@@ -84,15 +85,13 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
                                         .map(line -> "<li class='bad'>" + escape(line) + "</li>")
                                         .collect(Collectors.joining()),
                         width,
-                        70 + writers.size() * LANE,
-                        svg);
+                        70 + names.size() * LANE,
+                        svg,
+                        escape(coverage));
     }
 
-    private void lane(StringBuilder svg, NodeWriter writer, int y, long end) {
-        String name = writer.member().name();
-        svg.append("<text x='4' y='%d'>%s</text>\n".formatted(y + 30, escape(name)));
-        faults(svg, name, y);
-        List<NodeWriter.Change> changes = writer.changes();
+    private void lane(StringBuilder svg, ChaosWriter writer, int y, long end) {
+        List<ChaosWriter.Change> changes = writer.changes();
         for (int i = 0; i < changes.size(); i++) {
             long until = i + 1 < changes.size() ? changes.get(i + 1).nanos() : end;
             box(svg, changes.get(i).nanos(), until, y + 18, 16, changes.get(i).role().name(), changes.get(i).role().name());
@@ -100,8 +99,8 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
         long tick = Long.MIN_VALUE;
         int count = 0;
         boolean someLost = false;
-        for (NodeWriter.Row row : writer.rows()) {
-            long own = (row.acknowledgedNanos() - chronicle.startNanos()) / TICK_NANOS;
+        for (ChaosWriter.Row row : writer.rows()) {
+            long own = (row.doneNanos() - chronicle.startNanos()) / TICK_NANOS;
             if (own != tick) {
                 writes(svg, tick, count, someLost, y);
                 tick = own;
@@ -109,7 +108,7 @@ record Report(String title, Chronicle chronicle, List<NodeWriter> writers, List<
                 someLost = false;
             }
             count++;
-            someLost |= lost.contains(row.id());
+            someLost |= chronicle.lost().contains(row.id());
         }
         writes(svg, tick, count, someLost, y);
     }

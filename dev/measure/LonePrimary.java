@@ -93,7 +93,7 @@ final class LonePrimary implements AutoCloseable {
     void freezeAgent() throws IOException, InterruptedException {
         Stream<ProcessHandle> started = member.agent().stream();
         List<ProcessHandle> server = member.serverProcesses();
-        Injector.signal(
+        Commands.signal(
                 "STOP",
                 (watched ? started.flatMap(ProcessHandle::children) : started)
                         .filter(process -> !server.contains(process))

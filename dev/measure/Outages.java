@@ -66,9 +66,9 @@ final class Outages implements AutoCloseable {
         String pid = settle(cluster, 1).getFirst().query("SELECT pid FROM pg_stat_wal_receiver");
         List<ProcessHandle> receiver = List.of(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
         from = System.nanoTime();
-        Injector.signal("STOP", receiver);
+        Commands.signal("STOP", receiver);
         measure(Measure.STANDBY_STALLED, from, Duration.ZERO);
-        Injector.signal("CONT", receiver);
+        Commands.signal("CONT", receiver);
 
         settle(cluster, 1);
         Member primary = cluster.awaitPrimary();
@@ -191,7 +191,7 @@ final class Outages implements AutoCloseable {
             throws IOException, InterruptedException {
         List<ProcessHandle> processes = member.processes();
         long from = System.nanoTime();
-        Injector.signal("STOP", processes);
+        Commands.signal("STOP", processes);
         servers.forEach(server -> server.freeze(true));
         measure(measure, from, watched);
         member.killHost();

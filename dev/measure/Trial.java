@@ -366,10 +366,10 @@ final class Trial implements AutoCloseable {
             throws IOException, InterruptedException, SQLException {
         return gap(
                 measure,
-                () -> Injector.signal("STOP", processes),
+                () -> Commands.signal("STOP", processes),
                 () -> {
                     Thread.sleep(FROZEN_ON);
-                    Injector.signal("CONT", processes);
+                    Commands.signal("CONT", processes);
                 });
     }
 
@@ -381,9 +381,9 @@ final class Trial implements AutoCloseable {
         Thread.sleep(Duration.ofSeconds(3L * contender.timings().loopWait()));
         List<ProcessHandle> store = server.flatMap(EtcdStore::process).stream().toList();
         long from = System.nanoTime();
-        Injector.signal("STOP", store);
+        Commands.signal("STOP", store);
         Thread.sleep(STORE_GONE);
-        Injector.signal("CONT", store);
+        Commands.signal("CONT", store);
         // The measurement includes the time to reacquire the lease.
         long back =
                 System.nanoTime()

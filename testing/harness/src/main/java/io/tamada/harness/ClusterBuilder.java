@@ -71,6 +71,7 @@ public final class ClusterBuilder {
     private ConfigDocument settings = YamlText.parse(DEFAULTS);
     private List<Host> hosts = Collections.nCopies(3, Host.LOOPBACK);
     private String prefix = Cluster.NAME_PREFIX;
+    private String volume = "";
     private int observers;
     private boolean samePort;
     private @Nullable Dcs dcs;
@@ -118,6 +119,13 @@ public final class ClusterBuilder {
     /// Members are named with this prefix and a number from 1.
     public ClusterBuilder names(String namePrefix) {
         prefix = namePrefix;
+        return this;
+    }
+
+    /// Puts each member's data, and that of the embedded DCS, into this subdirectory of its own
+    /// directory, where a disk can be mounted.
+    public ClusterBuilder volume(String subdirectory) {
+        volume = subdirectory;
         return this;
     }
 
@@ -191,11 +199,12 @@ public final class ClusterBuilder {
             String name = prefix + (members.size() + 1);
             Path own = Files.createDirectories(folder.resolve(name)).toRealPath();
             int port = samePort ? sharedPort : FreePorts.next();
-            Member member = new Member(name, own, host, FreePorts.next(), port, software);
+            Path disk = own.resolve(volume);
+            Member member = new Member(name, own, disk, host, FreePorts.next(), port, software);
             member.environment().putAll(environment);
             member.save(
                     ownSettings(member)
-                            .patched(YamlText.parse(used.section(members.size(), own)))
+                            .patched(YamlText.parse(used.section(members.size(), disk)))
                             .patched(settings));
             members.add(member);
         }

@@ -38,7 +38,14 @@ public final class Member {
     private volatile String scheme = "http";
     private volatile boolean supervised;
 
-    Member(String name, Path folder, Host host, int restPort, int postgresPort, Software software) {
+    Member(
+            String name,
+            Path folder,
+            Path disk,
+            Host host,
+            int restPort,
+            int postgresPort,
+            Software software) {
         this.name = name;
         this.folder = folder;
         this.host = host;
@@ -46,7 +53,7 @@ public final class Member {
         this.postgresPort = postgresPort;
         this.software = software;
         this.agent = new Daemon(folder, AGENT);
-        this.server = new ServerProcesses(folder.resolve(DATA));
+        this.server = new ServerProcesses(disk.resolve(DATA));
     }
 
     public String name() {

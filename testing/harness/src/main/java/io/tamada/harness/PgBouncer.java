@@ -52,7 +52,7 @@ public final class PgBouncer implements AutoCloseable {
                 [databases]
                 %%include %s
                 [pgbouncer]
-                listen_addr = 127.0.0.1
+                listen_addr = %s
                 listen_port = %d
                 unix_socket_dir =
                 auth_type = scram-sha-256
@@ -63,11 +63,16 @@ public final class PgBouncer implements AutoCloseable {
                 server_tls_sslmode = prefer
                 ignore_startup_parameters = extra_float_digits
                 """
-                        .formatted(databases, port, users, Account.OPERATOR.user()));
-        member.edit(
-                "pgbouncer: {instances: ['127.0.0.1:%d'], include_file: '%s', authentication: {username: %s, password: %s}, %s}"
                         .formatted(
+                                databases,
+                                member.host().address(),
                                 port,
+                                users,
+                                Account.OPERATOR.user()));
+        member.edit(
+                "pgbouncer: {instances: ['%s'], include_file: '%s', authentication: {username: %s, password: %s}, %s}"
+                        .formatted(
+                                address(),
                                 databases,
                                 Account.OPERATOR.user(),
                                 Account.OPERATOR.password(),
@@ -83,6 +88,11 @@ public final class PgBouncer implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
                         .start();
+    }
+
+    /// As `host:port`.
+    public String address() {
+        return member.host().at(port);
     }
 
     public Path configuration() {
@@ -116,7 +126,7 @@ public final class PgBouncer implements AutoCloseable {
                 .putAll(
                         Map.of(
                                 "PGHOST",
-                                "127.0.0.1",
+                                member.host().address(),
                                 "PGPORT",
                                 Integer.toString(port),
                                 "PGDATABASE",
@@ -131,9 +141,7 @@ public final class PgBouncer implements AutoCloseable {
     /// A connection of the application.
     public Connection connect() throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:"
-                        + port
-                        + "/postgres?prepareThreshold=0&socketTimeout=90",
+                "jdbc:postgresql://" + address() + "/postgres?prepareThreshold=0&socketTimeout=90",
                 Account.APPLICATION.user(),
                 Account.APPLICATION.password());
     }

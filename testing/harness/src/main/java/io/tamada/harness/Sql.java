@@ -36,7 +36,7 @@ public final class Sql {
     }
 
     /// As the superuser, over the Unix-domain socket.
-    static Connection connectLocally(Path socket, String database) throws SQLException {
+    public static Connection connectLocally(Path socket, String database) throws SQLException {
         Properties login = login(Account.SUPERUSER, TIMEOUT);
         login.setProperty("socketFactory", UnixSocketFactory.class.getName());
         login.setProperty("socketFactoryArg", socket.toString());

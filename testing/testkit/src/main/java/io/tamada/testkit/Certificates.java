@@ -170,6 +170,10 @@ public final class Certificates {
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of("-genkeypair", "-alias", name, "-dname", "CN=" + name));
         command.addAll(List.of(options));
+        if (!command.contains("-startdate")) {
+            // Also valid for a host whose clock is behind.
+            command.addAll(List.of("-startdate", "-1H"));
+        }
         command.addAll(List.of("-validity", "10", "-storetype", "PKCS12"));
         command.addAll(List.of("-keystore", folder.resolve("store.p12").toString()));
         command.addAll(List.of("-storepass", PASSWORD));

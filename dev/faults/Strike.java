@@ -1,0 +1,37 @@
+package demo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+
+/// One fault at work.
+///
+/// @param other a second host, for a fault that involves two
+/// @param random for its further choices
+@NullMarked
+record Strike(Round round, Plan.Aim aim, Machine victim, Machine other, Random random) {
+
+    Arena arena() {
+        return round.arena();
+    }
+
+    /// Returns when the fault is to end.
+    void hold() throws InterruptedException {
+        round.hold(aim);
+    }
+
+    /// Keeps these down for the time of the fault.
+    void hold(List<Machine.Hold> holds) throws IOException, InterruptedException {
+        hold();
+        for (Machine.Hold each : holds) {
+            each.close();
+        }
+    }
+
+    void freeze(List<ProcessHandle> processes) throws IOException, InterruptedException {
+        Commands.signal("STOP", processes);
+        hold();
+        Commands.signal("CONT", processes);
+    }
+}

@@ -1,0 +1,125 @@
+package demo;
+
+import io.tamada.harness.ClusterBuilder;
+import io.tamada.harness.Host;
+import io.tamada.harness.Software;
+import io.tamada.harness.Timings;
+import io.tamada.testkit.Certificates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// The hosts, their network and their software, on which a run builds one cluster after another.
+@NullMarked
+final class Lab implements AutoCloseable {
+
+    /// The number of members. An etcd server has the host after theirs.
+    static final int SIZE = 3;
+
+    private final Flags flags;
+    private final Network network;
+    private final Clocks clocks;
+    private final Path tls;
+    private final List<Host> hosts = new ArrayList<>();
+
+    Lab(Flags flags) throws IOException, InterruptedException {
+        this.flags = flags;
+        Path root = path("root");
+        network = Network.of(SIZE + 1, flags.has("divided"));
+        clocks = new Clocks(flags.value("clock").orElse(""), root.resolve("clocks"));
+        tls = root.resolve("tls");
+        Certificates authority = Certificates.authority(tls);
+        for (int i = 0; i < SIZE; i++) {
+            List<String> enter = new ArrayList<>();
+            if (flags.has("divided")) {
+                Commands.run(List.of("mkdir", "--mode=1777"), memory(i));
+                enter.addAll(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "mount --bind \"$0\" /dev/shm && exec \"$@\"",
+                                memory(i).toString()));
+            }
+            enter.addAll(asUser());
+            enter.addAll(clocks.enter(i));
+            hosts.add(network.host(i, enter));
+            Commands.run(
+                    List.of("chmod", "600"),
+                    authority.sign("host" + i, hosts.get(i).address()).key());
+        }
+        hosts.add(network.host(SIZE, asUser()));
+        handOver(tls);
+    }
+
+    /// A location that the script has passed.
+    Path path(String name) {
+        return Path.of(flags.value(name).orElseThrow());
+    }
+
+    /// The major version that upgrades lead to.
+    String newVersion() {
+        return flags.value("new-version").orElseThrow();
+    }
+
+    Network network() {
+        return network;
+    }
+
+    Clocks clocks() {
+        return clocks;
+    }
+
+    Host host(int index) {
+        return hosts.get(index);
+    }
+
+    /// What a host with a namespace has as `/dev/shm`.
+    static Path memory(int index) {
+        return Path.of("/dev/shm/host" + index);
+    }
+
+    /// The command prefix that switches to the members' user.
+    List<String> asUser() {
+        return flags.words("as");
+    }
+
+    /// Gives files to the members' user.
+    void handOver(Path folder) throws IOException, InterruptedException {
+        if (flags.value("owner").isPresent()) {
+            Commands.run(List.of("chown", "-R"), flags.value("owner").get() + ":", folder);
+        }
+    }
+
+    Path ca() {
+        return tls.resolve("ca.crt");
+    }
+
+    /// The settings with which a member on this host serves and verifies TLS.
+    String tls(int index) {
+        return """
+        restapi: {certfile: '%1$s.crt', keyfile: '%1$s.key', cafile: '%2$s'}
+        postgresql:
+          parameters: {ssl: 'on', ssl_cert_file: '%1$s.crt', ssl_key_file: '%1$s.key'}
+          authentication:
+            replication: {sslmode: verify-full, sslrootcert: '%2$s'}
+            rewind: {sslmode: verify-full, sslrootcert: '%2$s'}
+        """
+                .formatted(tls.resolve("host" + index), ca());
+    }
+
+    ClusterBuilder builder(Path folder) {
+        return new ClusterBuilder(folder, Software.tamada(path("distribution")), path("postgresql"))
+                .timings(Timings.FAST);
+    }
+
+    boolean has(Fault.Means means) {
+        return means.isIn(flags);
+    }
+
+    @Override
+    public void close() {
+        network.close();
+    }
+}

@@ -1,0 +1,192 @@
+package demo;
+
+import io.tamada.harness.Daemon;
+import io.tamada.harness.Member;
+import io.tamada.harness.PgBouncer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/// A member's host: its agent, PostgreSQL, PgBouncer and disk. Faults and operations can keep the
+/// agent or the whole host down, and it starts when the last of them lets go.
+@NullMarked
+final class Machine {
+
+    static final String VOLUME = "disk";
+    private static final Duration STOP_MAX = Duration.ofSeconds(40);
+
+    private final Lab lab;
+    private final int index;
+    private final Member member;
+    private final PgBouncer pooler;
+    private final Daemon poolerProcess;
+    private final AtomicInteger agentHolds = new AtomicInteger();
+    private final AtomicInteger hostHolds = new AtomicInteger();
+
+    /// Keeps something down until it is closed.
+    interface Hold extends AutoCloseable {
+        @Override
+        void close() throws IOException;
+    }
+
+    Machine(Lab lab, int index, Member member) throws IOException {
+        this.lab = lab;
+        this.index = index;
+        this.member = member;
+        pooler = new PgBouncer(member, "");
+        poolerProcess = new Daemon(member.folder(), "pgbouncer");
+        member.edit(lab.tls(index));
+        member.edit("{site: %s, postgresql: {server_log: '%s'}}".formatted(site(), serverLog()));
+    }
+
+    int index() {
+        return index;
+    }
+
+    Member member() {
+        return member;
+    }
+
+    String name() {
+        return member.name();
+    }
+
+    String site() {
+        return index < Lab.SIZE - 1 ? "east" : "west";
+    }
+
+    String poolerAddress() {
+        return pooler.address();
+    }
+
+    Path serverLog() {
+        return member.folder().resolve("postgresql.log");
+    }
+
+    Path agentLog() {
+        return member.folder().resolve("agent.log");
+    }
+
+    Path disk() {
+        return member.folder().resolve(VOLUME);
+    }
+
+    boolean isUp() {
+        return hostHolds.get() == 0;
+    }
+
+    /// Starts what should run and does not, as a service manager would.
+    synchronized void start() throws IOException {
+        if (isUp() && poolerProcess.process().isEmpty()) {
+            poolerProcess.start(
+                    member.host()
+                            .below(
+                                    lab.path("pgbouncer").toString(),
+                                    pooler.configuration().toString())
+                            .enter(),
+                    Map.of());
+        }
+        if (isUp() && agentHolds.get() == 0 && member.agent().isEmpty()) {
+            member.start();
+        }
+    }
+
+    /// With a namespace, these include the programs that have left their parents.
+    List<ProcessHandle> processes() throws IOException, InterruptedException {
+        return Stream.of(
+                        member.processes(),
+                        poolerProcess.process().stream().toList(),
+                        lab.network().processes(index))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    synchronized Hold killAgent() {
+        member.agent().ifPresent(ProcessHandle::destroyForcibly);
+        return hold(agentHolds);
+    }
+
+    /// Returns when the agent has exited, or was killed for taking too long.
+    Hold stopAgent() {
+        Hold hold = hold(agentHolds);
+        member.terminate();
+        if (!Wait.until(STOP_MAX, () -> member.agent().isEmpty())) {
+            member.agent().ifPresent(ProcessHandle::destroyForcibly);
+        }
+        return hold;
+    }
+
+    /// Kills all processes. It does not wait for them, as they cannot exit while the disk is
+    /// frozen.
+    synchronized Hold kill() throws IOException, InterruptedException {
+        Commands.signal("STOP", processes());
+        Commands.signal("KILL", processes());
+        return hold(hostHolds);
+    }
+
+    /// Also loses the host's memory, with every write that was not flushed.
+    synchronized Hold cutPower() throws IOException, InterruptedException {
+        Hold hold = kill();
+        loopDisk("cut");
+        loopDisk("remount");
+        empty(Lab.memory(index));
+        return hold;
+    }
+
+    private synchronized Hold hold(AtomicInteger holds) {
+        holds.incrementAndGet();
+        return () -> {
+            holds.decrementAndGet();
+            start();
+        };
+    }
+
+    /// Gives a host that is down an empty disk.
+    void format() throws IOException, InterruptedException {
+        discardDisk();
+        if (lab.has(Fault.Means.DISKS)) {
+            loopDisk("format");
+        } else if (lab.has(Fault.Means.DIVISION)) {
+            Commands.run(
+                    List.of("mount", "-t", "tmpfs", "-o", "size=700m,mode=755", "tmpfs"), disk());
+        }
+        lab.handOver(disk());
+        Commands.run(List.of("sync", "--file-system"), disk());
+    }
+
+    void discardDisk() throws IOException, InterruptedException {
+        Files.createDirectories(disk());
+        if (lab.has(Fault.Means.DIVISION)) {
+            loopDisk("release");
+            empty(Lab.memory(index));
+        }
+        empty(disk());
+    }
+
+    /// Runs an action of `dev/disk`.
+    void loopDisk(String action) throws IOException, InterruptedException {
+        Commands.run(
+                List.of(),
+                lab.path("disk-tool"),
+                action,
+                disk(),
+                lab.path("root").resolve(name() + ".image"),
+                "800M");
+    }
+
+    private static void empty(Path folder) throws IOException, InterruptedException {
+        Commands.run(List.of("find"), folder, "-mindepth", 1, "-delete");
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

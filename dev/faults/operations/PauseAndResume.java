@@ -1,0 +1,34 @@
+package demo;
+
+import io.tamada.ha.policy.Rule;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// Restarts an agent in a pause, as for an upgrade of the agents.
+@NullMarked
+final class PauseAndResume implements Operation {
+
+    @Override
+    public String name() {
+        return "pause and resume";
+    }
+
+    @Override
+    public List<Rule> steps() {
+        return List.of(Rule.GUARD_OFF_IN_PAUSE, Rule.LEAVE_RUNNING, Rule.GUARD);
+    }
+
+    @Override
+    public void run(Round round) throws IOException, InterruptedException {
+        long since = System.nanoTime();
+        Machine restarted = round.arena().machines().get(round.random().nextInt(Lab.SIZE));
+        if (round.operator().run("pause", "--wait")) {
+            round.expect(
+                    "an agent has paused",
+                    () -> !round.arena().logs().since(since, "PAUSE: ").isEmpty());
+            restarted.stopAgent().close();
+        }
+        round.operator().resume();
+    }
+}
