@@ -161,7 +161,7 @@ final class DynamicSettings {
                     dynamic(
                                     "archived_timeline",
                                     number(0, Integer.MAX_VALUE),
-                                    "Confirms that streamed WAL archives have the history files up to this timeline, which ends the alarm `timeline_gap`.")
+                                    "Confirms that backups are restorable up to this timeline, which ends the primary's alarms `timeline_gap` and `archive_incomplete`. Ignored if above the current timeline.")
                             .or("0"),
                     dynamic(
                                     "member_slots_ttl",

@@ -2,16 +2,26 @@ package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
+import io.tamada.pg.archive.HoleCheck;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.storage.DataDirectory;
+import io.tamada.testkit.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,6 +196,64 @@ class ArchiveDeliveryTest extends ServerFixture {
         assertThat(archive().resolve(backlog.getFirst())).doesNotExist();
         promote(one);
         awaitArchived(one, backlog);
+    }
+
+    @Test
+    void aNewPrimaryReportsWhatALostOneHadNotArchived() throws IOException {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        Path asked = Files.createFile(folder.resolve("asked"));
+        two.section.put(
+                "recovery_conf",
+                Map.of(
+                        "restore_command",
+                        "echo %%f >>%s; cp %s/%%f %%p".formatted(asked, archive())));
+        two.restartAgent();
+        Files.createDirectory(archive());
+        one.bootstrap(two);
+        awaitArchived(one, fill(one, 1));
+        Path earlier = Files.move(archive(), folder.resolve("earlier"));
+        String last = fill(one, 2).getLast();
+        one.sql("CREATE TABLE public.t ()");
+        catchUp(two, one);
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        Files.createDirectory(archive());
+        promote(two);
+        awaitArchived(two, fill(two, 1));
+        ManualTime time = new ManualTime();
+        HoleCheck check = new HoleCheck(time);
+        PostgresInstance instance = two.site();
+        BiFunction<LocalPostgres, Integer, List<Problem>> problems =
+                (seen, confirmed) -> {
+                    time.advance(Duration.ofHours(1));
+                    check.update(
+                            instance,
+                            seen,
+                            two.manager.dataFacts().history(),
+                            ClusterSettings.of(
+                                    ConfigDocument.of(Map.of("archived_timeline", confirmed))));
+                    return check.problems();
+                };
+
+        Files.writeString(asked, "");
+        two.await(
+                "several rounds on an archive whose earlier WAL has expired",
+                seen -> {
+                    assertThat(problems.apply(seen, 0)).isEmpty();
+                    return Collections.frequency(lines(asked), last) > 10;
+                });
+
+        for (Path file : DataDirectory.entries(earlier)) {
+            Files.move(file, archive().resolve(file.getFileName()));
+        }
+        two.await("the alarm", seen -> !problems.apply(seen, 0).isEmpty());
+        assertThat(check.problems().toString())
+                .contains("archive_incomplete", last, "archived_timeline=2");
+        assertThat(problems.apply(two.primary(), 2)).isEmpty();
+
+        two.await("the alarm again", seen -> !problems.apply(seen, 0).isEmpty());
+        Files.copy(one.site().data.walDirectory().resolve(last), archive().resolve(last));
+        two.await("its end", seen -> problems.apply(seen, 0).isEmpty());
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -213,6 +214,13 @@ class ServerReadBackTest extends ServerFixture {
                 _ -> server.manager.problems().toString().contains("PostgreSQL presents expired"));
         server.sql("SELECT pg_reload_conf()");
         server.await("its end", _ -> server.manager.problems().isEmpty());
+
+        // The successor is valid for ten days.
+        time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));
+        PostgresInstance instance = server.site();
+        assertThat(await(server, instance, "certificate_expiring"))
+                .contains("PostgreSQL presents expires at");
+        instance.sql.close();
     }
 
     @Test

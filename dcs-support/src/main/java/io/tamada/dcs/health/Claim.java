@@ -38,7 +38,9 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         "no_archive_backlog",
                                         "pg_stat_archiver and archive_status",
                                         "archiving_failed",
-                                        "wal_not_archived"),
+                                        "wal_not_archived",
+                                        "archive_incomplete",
+                                        "timeline_gap"),
                                 checked(
                                         health,
                                         facts,

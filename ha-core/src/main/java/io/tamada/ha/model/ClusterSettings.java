@@ -60,6 +60,13 @@ public record ClusterSettings(
         return new Reader(document).crossSite();
     }
 
+    /// Returns `archived_timeline`, up to which an operator vouches for the backups. A number above
+    /// the current timeline counts as 0, because a major upgrade begins again with timeline 1.
+    public int archivedTimeline(Timeline current) {
+        long confirmed = Values.integer(document.at("archived_timeline")).orElse(0);
+        return confirmed < 0 || confirmed > current.value() ? 0 : (int) confirmed;
+    }
+
     /// Parses a configuration document. Never fails.
     public static ClusterSettings of(ConfigDocument document) {
         Reader r = new Reader(document);

@@ -198,6 +198,9 @@ class PromotionIdentityRulesTest {
                 .contains("00000002.history", "archived_timeline=3");
         assertThat(TimelineGaps.problem(leader.config("archived_timeline", 3).observation()))
                 .isNull();
+        assertThat(TimelineGaps.problem(leader.config("archived_timeline", 9).observation()))
+                .as("confirmed before a major upgrade")
+                .isNotNull();
     }
 
     // ---- elections

@@ -7,9 +7,11 @@ import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.ControlFile;
+import io.tamada.pg.storage.DataRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -119,6 +121,22 @@ public final class ArchiveCommands {
         return instance.writers
                 .run(shell(command, instance.data.walDirectory().resolve(wal)))
                 .succeeded();
+    }
+
+    /// Whether this `restore_command` returns a file.
+    boolean has(String command, String name) throws IOException, InterruptedException {
+        return tryRestore(command, name, instance.settings.startTimeout).succeeded();
+    }
+
+    /// Restores a file to a temporary directory, and deletes it.
+    public CommandResult tryRestore(String command, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("tamada-trial-");
+        try {
+            return new CommandRunner().run(shell(command, directory.resolve(name)), timeout);
+        } finally {
+            DataRemoval.deleteTree(directory);
+        }
     }
 
     private Command shell(String command, Path file) {

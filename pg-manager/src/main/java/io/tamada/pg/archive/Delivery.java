@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Delivery implements AutoCloseable {
 
     private static final AlarmCode WAITING = AlarmCode.warning("wal_not_archived");
-    private static final AlarmCode LOST = AlarmCode.warning("archive_incomplete");
+    static final AlarmCode LOST = AlarmCode.warning("archive_incomplete");
 
     private static final Duration RETRY = Duration.ofSeconds(3);
 

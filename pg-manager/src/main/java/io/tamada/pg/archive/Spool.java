@@ -7,12 +7,9 @@ import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /// Copies of files that wait for the archive. They are beside the data directory, where a rewind or
@@ -48,24 +45,18 @@ public final class Spool {
 
     /// Copies files durably. They may take half of the free space.
     public void add(List<Path> files) throws IOException {
-        Files.createDirectories(
-                queue.statuses(),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DurableFiles.createDirectories(queue.statuses());
         if (files.stream().mapToLong(file -> file.toFile().length()).sum()
                 > root.toFile().getUsableSpace() / 2) {
             throw new IOException("not enough free space in " + root);
         }
-        DurableFiles.sync(root.resolve(".."));
-        DurableFiles.sync(root);
+
         for (Path file : files) {
             String name = String.valueOf(file.getFileName());
             Path copy =
                     Files.copy(file, queue.file("incomplete"), StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(copy, queue.file(name), StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.sync(queue.directory());
+            DurableFiles.sync(copy);
+            DurableFiles.move(copy, queue.file(name));
             DurableFiles.write(queue.ready(name), "", DurableFiles.OWNER_ONLY);
         }
     }

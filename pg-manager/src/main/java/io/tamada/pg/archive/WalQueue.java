@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -53,14 +52,10 @@ record WalQueue(Path directory) {
 
     void markDone(String name) throws IOException {
         try {
-            Files.move(
-                    ready(name),
-                    statuses().resolve(name + ".done"),
-                    StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(ready(name), statuses().resolve(name + ".done"));
         } catch (NoSuchFileException e) {
             // The server's archiver was faster.
         }
-        DurableFiles.sync(statuses());
     }
 
     static boolean isHistory(String name) {

@@ -1,4 +1,4 @@
-/// Gets the WAL that a former primary has not archived into the archive.
+/// Gets the WAL that a former primary has not archived into the archive, or reports the hole.
 @NullMarked
 package io.tamada.pg.archive;
 

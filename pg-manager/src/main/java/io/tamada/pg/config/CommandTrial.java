@@ -5,8 +5,6 @@ import io.tamada.pg.process.Command;
 import io.tamada.pg.process.CommandRunner;
 import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,14 +73,8 @@ final class CommandTrial {
             return lacksProgram(instance, command);
         }
         try {
-            Path directory = Files.createTempDirectory("tamada-trial-");
-            Path target = directory.resolve(ABSENT);
-            try {
-                return cannotRun(
-                        instance, ArchiveCommands.fill(command, ABSENT, target.toString()));
-            } finally {
-                TrialStart.delete(directory);
-            }
+            return CANNOT_RUN.contains(
+                    new ArchiveCommands(instance).tryRestore(command, ABSENT, TIMEOUT).exitCode());
         } catch (IOException e) {
             return lacksProgram(instance, command);
         }

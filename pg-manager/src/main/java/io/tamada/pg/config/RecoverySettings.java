@@ -140,6 +140,11 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return all;
     }
 
+    /// Returns the `restore_command` that a standby is to get; empty if there is none.
+    public static String restoreCommand(ServerSettings settings, ClusterSettings cluster) {
+        return commands(settings, cluster).getOrDefault("restore_command", "");
+    }
+
     /// Whether a standby gets a `restore_command`.
     public static boolean readsArchive(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> generic =

@@ -60,7 +60,7 @@ public final class DataRemoval {
     }
 
     /// Does not follow symbolic links.
-    private static void deleteTree(Path path) throws IOException {
+    public static void deleteTree(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             deleteContent(path);
             if (Files.exists(path.resolve("lost+found"))) {

@@ -42,8 +42,12 @@ public final class HistoryFiles {
         return data.walDirectory();
     }
 
+    public static String name(int timeline) {
+        return String.format(Locale.ROOT, "%08X.history", timeline);
+    }
+
     private Path file(int timeline) {
-        return directory().resolve(String.format(Locale.ROOT, "%08X.history", timeline));
+        return directory().resolve(name(timeline));
     }
 
     boolean exists(int timeline) {
@@ -169,7 +173,7 @@ public final class HistoryFiles {
     }
 
     /// Returns the size of a WAL segment; 0 if none can be found.
-    long segmentSize() {
+    public long segmentSize() {
         try {
             // A segment that is being restored or has just been removed is shorter.
             return segments().limit(4).mapToLong(file -> file.toFile().length()).max().orElse(0);

@@ -5,8 +5,8 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotNames;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.model.Values;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class TimelineGaps {
 
     private static final AlarmCode GAP = AlarmCode.warning("timeline_gap");
-    private static final String CONFIRMED = "archived_timeline";
 
     /// The default application names of `pg_receivewal`, `pg_receivexlog` and Barman.
     private static final Pattern RECEIVER = Pattern.compile("receive_?(wal|xlog)");
@@ -46,7 +45,7 @@ public final class TimelineGaps {
         if (history.switches().size() + 1 >= current) {
             return null;
         }
-        long confirmed = Values.integer(seen.settings().document().at(CONFIRMED)).orElse(0);
+        int confirmed = seen.settings().archivedTimeline(Timeline.of(current));
         Set<Integer> used =
                 history.switches().stream()
                         .map(end -> end.parent().value())
@@ -67,9 +66,7 @@ public final class TimelineGaps {
                                         String.join(" or ", consumers),
                                         String.join(", ", files),
                                         current),
-                        "copy these files from the primary's WAL directory to that archive, or take a new base backup, then run: tamadactl edit-config -s "
-                                + CONFIRMED
-                                + "="
+                        "copy these files from the primary's WAL directory to that archive, or take a new base backup, then run: tamadactl edit-config -s archived_timeline="
                                 + current);
     }
 

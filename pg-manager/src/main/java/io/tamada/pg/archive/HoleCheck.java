@@ -1,0 +1,174 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Errors;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.config.RecoverySettings;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// Has a primary ask the archive for the last WAL of its predecessors, because a host that is lost
+/// cannot report its backlog.
+///
+/// A missing file is a hole only if `restore_command` returns both an earlier and a later segment.
+/// Otherwise the archive may be down, may have begun later, or may have expired the file.
+public final class HoleCheck {
+
+    private static final System.Logger LOG = System.getLogger(HoleCheck.class.getName());
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration INTERVAL_MAX = Duration.ofMinutes(15);
+
+    /// Each switch costs the download of a segment after every promotion and start of the agent.
+    private static final int SWITCHES_MAX = 8;
+
+    private final TimeSource time;
+    private volatile @Nullable Search search;
+
+    /// A search begins anew when any of this changes.
+    private record Subject(
+            TimelineHistory history, Timeline current, int confirmed, String command) {}
+
+    public HoleCheck(TimeSource time) {
+        this.time = time;
+    }
+
+    /// Starts a round if one is due. Returns immediately.
+    public synchronized void update(
+            PostgresInstance instance,
+            LocalPostgres seen,
+            @Nullable TimelineHistory history,
+            ClusterSettings cluster) {
+        if (seen instanceof LocalPostgres.Unresponsive) {
+            return;
+        }
+        Timeline current = seen.timeline();
+        String command = RecoverySettings.restoreCommand(instance.settings, cluster);
+        if (!(seen instanceof LocalPostgres.Primary)
+                || current == null
+                || history == null
+                || command.isBlank()) {
+            search = null;
+            return;
+        }
+        Subject subject = new Subject(history, current, cluster.archivedTimeline(current), command);
+        Search present = search;
+        if (present == null || !present.subject.equals(subject)) {
+            search = new Search(subject);
+        } else {
+            present.proceed(instance);
+        }
+    }
+
+    public List<Problem> problems() {
+        Search present = search;
+        return present == null ? List.of() : present.problems;
+    }
+
+    private final class Search {
+        private final Subject subject;
+        private final Semaphore turn = new Semaphore(1);
+        private final Set<String> archived = new HashSet<>();
+        private Set<String> holes = Set.of();
+        private Duration interval = INTERVAL;
+        private volatile Deadline due = Deadline.after(time, INTERVAL);
+        private volatile List<Problem> problems = List.of();
+
+        Search(Subject subject) {
+            this.subject = subject;
+        }
+
+        void proceed(PostgresInstance instance) {
+            if (due.hasPassed() && turn.tryAcquire()) {
+                Thread.ofVirtual().name("archive-check").start(() -> run(instance));
+            }
+        }
+
+        private void run(PostgresInstance instance) {
+            try {
+                Set<String> found = findHoles(instance);
+                // By the second round, a former primary that still runs has delivered its backlog.
+                problems = found.stream().filter(holes::contains).map(this::problem).toList();
+                holes = found;
+            } catch (IOException e) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Could not check the WAL archive: {0}",
+                        Errors.text(e));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                due = Deadline.after(time, holes.isEmpty() ? interval : INTERVAL);
+                interval = Collections.min(List.of(interval.multipliedBy(2), INTERVAL_MAX));
+                turn.release();
+            }
+        }
+
+        private Set<String> findHoles(PostgresInstance instance)
+                throws IOException, InterruptedException {
+            long size = new HistoryFiles(instance.data).segmentSize();
+            if (size == 0) {
+                throw new IOException("no WAL segment in " + instance.data.walDirectory());
+            }
+            ArchiveCommands archive = new ArchiveCommands(instance);
+            Set<String> found = new TreeSet<>();
+            for (SwitchFiles files :
+                    SwitchFiles.of(subject.history(), subject.current(), size).reversed().stream()
+                            .filter(files -> files.timeline() > subject.confirmed())
+                            .limit(SWITCHES_MAX)
+                            .toList()) {
+                String missing = firstMissing(archive, files.needed());
+                if (missing != null
+                        && (holes.contains(missing)
+                                || (hasAny(archive, List.of(files.later()))
+                                        && hasAny(archive, files.earlier())))) {
+                    found.add(missing);
+                }
+            }
+            return found;
+        }
+
+        private @Nullable String firstMissing(ArchiveCommands archive, List<String> names)
+                throws IOException, InterruptedException {
+            for (String name : names) {
+                if (!archived.contains(name) && !archive.has(subject.command(), name)) {
+                    return name;
+                }
+                archived.add(name);
+            }
+            return null;
+        }
+
+        private boolean hasAny(ArchiveCommands archive, List<String> names)
+                throws IOException, InterruptedException {
+            for (String name : names) {
+                if (archive.has(subject.command(), name)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private Problem problem(String missing) {
+            return Delivery.LOST.problem(
+                    "the archive lacks "
+                            + missing
+                            + " from before a change of roles, so a restore of an earlier backup silently ends before it",
+                    "start the former primary, which delivers its WAL; if it is lost, take a new base backup, then run: tamadactl edit-config -s archived_timeline="
+                            + subject.current().value());
+        }
+    }
+}

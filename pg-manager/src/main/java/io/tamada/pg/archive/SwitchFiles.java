@@ -1,0 +1,57 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.pg.storage.WalSegment;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// The files of an archive around one timeline switch.
+///
+/// @param timeline the number of the timeline that began
+/// @param needed the history files and the last complete segment, without which a recovery ends
+///   there. Segments are archived in order, so any backlog includes that one
+/// @param earlier a sample of the segments before the switch, at doubling distances
+/// @param later the first segment of the new timeline
+record SwitchFiles(int timeline, List<String> needed, List<String> earlier, String later) {
+
+    /// Returns the files for each switch, oldest first.
+    static List<SwitchFiles> of(TimelineHistory history, Timeline current, long segmentSize) {
+        List<TimelineHistory.Switch> switches = history.switches();
+        LongFunction<String> name =
+                number ->
+                        WalSegment.name(
+                                switches.stream()
+                                        .filter(end -> number < end.at().value() / segmentSize)
+                                        .map(TimelineHistory.Switch::parent)
+                                        .findFirst()
+                                        .orElse(current),
+                                Lsn.of(number * segmentSize),
+                                segmentSize);
+        List<SwitchFiles> all = new ArrayList<>();
+        for (int i = 0; i < switches.size(); i++) {
+            int begun = (i + 1 < switches.size() ? switches.get(i + 1).parent() : current).value();
+            long first = switches.get(i).at().value() / segmentSize;
+            List<String> earlier =
+                    LongStream.iterate(1, distance -> distance < first, distance -> distance * 2)
+                            .mapToObj(distance -> name.apply(first - distance))
+                            .toList();
+            Stream<String> histories =
+                    IntStream.rangeClosed(switches.get(i).parent().value() + 1, begun)
+                            .mapToObj(HistoryFiles::name);
+            all.add(
+                    new SwitchFiles(
+                            begun,
+                            Stream.concat(earlier.stream().limit(1), histories).toList(),
+                            earlier,
+                            name.apply(first)));
+        }
+        return all;
+    }
+}
