@@ -58,14 +58,9 @@ public final class Benchmark {
                                 Path.of(arguments[3]),
                                 Path.of(arguments[4]),
                                 Path.of(arguments[5])),
-                        contenders(
-                                distribution,
-                                Path.of(arguments[2]),
-                                Files.createDirectories(folder.resolve("cache")),
-                                flags.list("with")));
+                        contenders(distribution, Path.of(arguments[2]), flags.list("with")));
         Runtime.getRuntime().addShutdownHook(new Thread(benchmark::stopAll));
         int runs = Integer.parseInt(flags.value("runs").orElse("1"));
-        benchmark.fillStartCache();
         for (int run = 1; run <= runs && !Thread.interrupted(); run++) {
             if (Stream.of("idle", "requests", "recovery", "handover", "failover", "dcs")
                     .anyMatch(part -> wants(flags, part))) {
@@ -93,9 +88,7 @@ public final class Benchmark {
         System.exit(benchmark.problems.isEmpty() ? 0 : 1);
     }
 
-    private static List<Contender> contenders(
-            Path distribution, Path patroni, Path cache, List<String> names) {
-        Host cached = Host.LOOPBACK.below("env", "TAMADA_START_CACHE=" + cache);
+    private static List<Contender> contenders(Path distribution, Path patroni, List<String> names) {
         Software tamada = Software.tamada(distribution);
         Map<String, Contender> all = new LinkedHashMap<>();
         all.put(
@@ -106,10 +99,11 @@ public final class Benchmark {
                         Timings.DEFAULT,
                         false,
                         Host.LOOPBACK));
-        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false, cached));
+        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false, Host.LOOPBACK));
         all.put(
                 "fast",
-                new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false, cached));
+                new Contender(
+                        "Tamada, `profile: fast`", tamada, Timings.FAST, false, Host.LOOPBACK));
         all.put(
                 "embedded",
                 new Contender(
@@ -118,22 +112,6 @@ public final class Benchmark {
                 .filter(each -> names.isEmpty() || names.contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
-    }
-
-    /// The build's class cache is recorded with the embedded DCS. Members on etcd get theirs from a
-    /// first run, as in production.
-    private void fillStartCache() throws IOException {
-        for (Contender contender : contenders) {
-            if (!contender.isEmbedded() && !contender.software().isPatroni()) {
-                screen.title("recording the class cache in TAMADA_START_CACHE");
-                try (LonePrimary first =
-                        new LonePrimary(contender, folder.resolve("first"), programs, false)) {
-                    first.start(screen);
-                    first.stopInOrder();
-                }
-                return;
-            }
-        }
     }
 
     private static boolean wants(Flags flags, String part) {

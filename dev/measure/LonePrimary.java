@@ -108,10 +108,6 @@ final class LonePrimary implements AutoCloseable {
         return writer.rows().getLast().acknowledgedNanos();
     }
 
-    void stopInOrder() {
-        member.stop();
-    }
-
     private void kill() {
         member.killHost();
         etcd.stop();
