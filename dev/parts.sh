@@ -14,6 +14,7 @@ part package            full  host       as_root dev/package-test
 part image              full  host       as_root dev/image-test
 part kubernetes         full  host       as_root dev/kubernetes/test
 part power-loss         full  host       dev/power-test
+part chaos-disks        full  host       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
 
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint

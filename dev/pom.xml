@@ -20,7 +20,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <!-- Files that are older than this check. -->
-    <errorprone.excluded>.*/dev/(faults/(Acknowledged|NodeWriter|Overlap|Chronicle|Clocks|EtcdStore|Flags|Network|Report).java|load/.*|demo/(Screen|Record).java)</errorprone.excluded>
+    <errorprone.excluded>.*/dev/(faults/(Chronicle|Clocks|EtcdStore|Flags|Network|Report).java|load/.*|demo/(Screen|Record).java)</errorprone.excluded>
   </properties>
 
   <dependencies>
@@ -60,9 +60,6 @@
             </includes>
             <!-- Files that are older than this check. -->
             <excludes>
-              <exclude>faults/Acknowledged.java</exclude>
-              <exclude>faults/NodeWriter.java</exclude>
-              <exclude>faults/Overlap.java</exclude>
               <exclude>faults/Chronicle.java</exclude>
               <exclude>faults/Clocks.java</exclude>
               <exclude>faults/EtcdStore.java</exclude>

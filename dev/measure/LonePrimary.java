@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
@@ -25,7 +26,7 @@ final class LonePrimary implements AutoCloseable {
     private final boolean watched;
     private final Cluster cluster;
     private final Member member;
-    private final NodeWriter writer;
+    private final ChaosWriter writer;
     private final Thread atExit = new Thread(this::kill);
 
     /// An etcd server that is reachable only through the proxy.
@@ -72,7 +73,7 @@ final class LonePrimary implements AutoCloseable {
                         .timings(contender.timings());
         cluster = (watched ? builder.settings(watchdog) : builder).build();
         member = cluster.members().getFirst();
-        writer = new NodeWriter(member, 0);
+        writer = Writers.start(member, 0);
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
@@ -105,7 +106,7 @@ final class LonePrimary implements AutoCloseable {
     }
 
     long lastAcknowledgedNanos() {
-        return writer.rows().getLast().acknowledgedNanos();
+        return writer.rows().getLast().doneNanos();
     }
 
     private void kill() {

@@ -1,5 +1,6 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
 import io.tamada.harness.Dcs;
@@ -29,7 +30,7 @@ final class Outages implements AutoCloseable {
     private final Path folder;
     private final Benchmark.Programs programs;
     private final Screen screen;
-    private final List<NodeWriter> writers = new ArrayList<>();
+    private final List<ChaosWriter> writers = new ArrayList<>();
     private final List<EtcdServer> etcd = new ArrayList<>();
     private final List<Cluster> started = new ArrayList<>();
     private final Thread atExit = new Thread(this::kill);
@@ -74,7 +75,7 @@ final class Outages implements AutoCloseable {
         Member primary = cluster.awaitPrimary();
         store.awaitRenewal(TIMEOUT);
         lose(Measure.PRIMARY_LOST, primary, List.of(), Duration.ZERO);
-        contender.measured(Measure.SYNCHRONOUS_LOST, Acknowledged.missing(writers, cluster).size());
+        contender.measured(Measure.SYNCHRONOUS_LOST, Writers.lost(writers, cluster).size());
     }
 
     /// With quorum commit, failsafe mode, a DCS of three servers, and `profile: fast` or Patroni's
@@ -113,7 +114,7 @@ final class Outages implements AutoCloseable {
         Thread.sleep(Duration.ofSeconds(2));
         primary.start();
         measure(Measure.QUORUM_AGENT_KILLED, from, lease);
-        contender.measured(Measure.QUORUM_LOST, Acknowledged.missing(writers, cluster).size());
+        contender.measured(Measure.QUORUM_LOST, Writers.lost(writers, cluster).size());
     }
 
     private ClusterBuilder builder() {
@@ -124,7 +125,7 @@ final class Outages implements AutoCloseable {
 
     private Cluster start(ClusterBuilder builder) throws IOException {
         Cluster cluster = builder.start();
-        cluster.members().forEach(member -> writers.add(new NodeWriter(member, writers.size())));
+        cluster.members().forEach(member -> writers.add(Writers.start(member, writers.size())));
         return cluster;
     }
 
@@ -213,11 +214,7 @@ final class Outages implements AutoCloseable {
         screen.await(
                 "writes are acknowledged",
                 TIMEOUT,
-                () ->
-                        writers.stream()
-                                .map(NodeWriter::rows)
-                                .anyMatch(rows ->
-                                        !rows.isEmpty() && rows.getLast().sentNanos() - after > 0));
+                () -> writers.stream().anyMatch(writer -> writer.wroteSince(after)));
     }
 
     private void kill() {
@@ -231,7 +228,7 @@ final class Outages implements AutoCloseable {
     @Override
     public void close() {
         kill();
-        writers.forEach(NodeWriter::close);
+        writers.forEach(ChaosWriter::close);
         Runtime.getRuntime().removeShutdownHook(atExit);
     }
 }

@@ -1,5 +1,7 @@
 package demo;
 
+import io.tamada.ctl.chaos.ChaosEvidence;
+import io.tamada.ctl.chaos.ChaosWriter;
 import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.ClusterBuilder;
@@ -49,9 +51,9 @@ final class Trial implements AutoCloseable {
     private final Path postgres;
     private final Optional<EtcdStore> server;
     private final Cluster cluster;
-    private final Set<Long> lost = new HashSet<>();
+    private final Set<ChaosWriter.Row> lost = new HashSet<>();
     private final List<PgBouncer> poolers = new ArrayList<>();
-    private List<NodeWriter> writers = List.of();
+    private List<ChaosWriter> writers = List.of();
     private int writersMade;
 
     /// Injects or reverts a fault.
@@ -113,15 +115,15 @@ final class Trial implements AutoCloseable {
     }
 
     private void write() {
-        List<NodeWriter> begun = new ArrayList<>();
+        List<ChaosWriter> begun = new ArrayList<>();
         for (Member member : cluster.members()) {
-            begun.add(new NodeWriter(member, writersMade++));
+            begun.add(Writers.start(member, writersMade++));
         }
         writers = begun;
     }
 
     private void stopWriting() {
-        writers.forEach(NodeWriter::close);
+        writers.forEach(ChaosWriter::close);
     }
 
     private boolean isWhole() {
@@ -235,7 +237,7 @@ final class Trial implements AutoCloseable {
                 Measure.FROZEN_LOST,
                 freeze(Measure.AGENT_FROZEN, primary().agent().stream().toList()));
         long both =
-                Overlap.among(writers).stream()
+                ChaosEvidence.of(writers).overlaps().stream()
                         .filter(overlap -> overlap.fromNanos() - from > 0)
                         .mapToLong(overlap -> overlap.length().toNanos())
                         .sum();
@@ -448,10 +450,9 @@ final class Trial implements AutoCloseable {
         contender.measured(measure, seconds(longestGap(writers, from)));
         undo.happen();
         screen.await("all standbys stream", TIMEOUT, this::isWhole);
-        Set<Long> missing = Acknowledged.missing(writers, cluster);
-        missing.removeAll(lost);
-        lost.addAll(missing);
-        return missing.size();
+        int before = lost.size();
+        lost.addAll(Writers.lost(writers, cluster));
+        return lost.size() - before;
     }
 
     /// Whether a server became writable after the given time and has stayed writable.
@@ -460,21 +461,21 @@ final class Trial implements AutoCloseable {
         return writers.stream()
                 .map(writer -> writer.changes().getLast())
                 .anyMatch(last ->
-                        last.role() == NodeWriter.Role.WRITABLE
+                        last.role() == ChaosWriter.Role.WRITABLE
                                 && last.nanos() - nanos > 0
                                 && now - last.nanos() > SETTLED.toNanos());
     }
 
-    private static long[] acknowledged(List<NodeWriter> writers) {
+    private static long[] acknowledged(List<ChaosWriter> writers) {
         return writers.stream()
                 .flatMap(writer -> writer.rows().stream())
-                .mapToLong(NodeWriter.Row::acknowledgedNanos)
+                .mapToLong(ChaosWriter.Row::doneNanos)
                 .sorted()
                 .toArray();
     }
 
     /// The longest write gap that ended after the given time, in nanoseconds.
-    static long longestGap(List<NodeWriter> writers, long nanos) {
+    static long longestGap(List<ChaosWriter> writers, long nanos) {
         long[] times = acknowledged(writers);
         long longest = 0;
         for (int i = times.length - 1; i > 0 && times[i] - nanos > 0; i--) {

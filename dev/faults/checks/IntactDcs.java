@@ -2,19 +2,31 @@ package demo;
 
 import io.tamada.ha.policy.Rule;
 import io.tamada.harness.Cluster;
+import io.tamada.harness.JsonTree;
 import io.tamada.harness.Member;
 import io.tamada.testkit.Eventually;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/// The DCS keeps a setting from just before the faults, its history and the system identifier.
+/// The DCS keeps the configuration from just before the faults, its history and the system
+/// identifier.
 @NullMarked
 final class IntactDcs implements Check {
 
     private static final String CHANGED = "maximum_lag_on_failover";
 
+    private static final Pattern TITLE = Pattern.compile("Cluster: \\S+ \\((\\d+)\\)");
+
+    /// Operations and remedies change these for good.
+    private static final Set<String> OPERATED = Set.of("pg_hba", "archived_timeline", "pause");
+
+    private Map<String, String> settings = Map.of();
     private List<String> history = List.of();
     private String systemId = "";
 
@@ -29,6 +41,8 @@ final class IntactDcs implements Check {
                 "the DCS has a new setting",
                 () -> {
                     cluster.configure(Map.of(CHANGED, value(round)));
+                    settings = settings(cluster.awaitPrimary().rest().json("/config"));
+                    settings.put(CHANGED, Integer.toString(value(round)));
                     history = history(cluster.awaitPrimary());
                     systemId = systemId(cluster.awaitPrimary());
                 });
@@ -44,13 +58,8 @@ final class IntactDcs implements Check {
         boolean upgraded = round.arena().isUpgraded();
         for (Member member : round.arena().cluster().members()) {
             Eventually.await(
-                    member + " sees the setting",
-                    () ->
-                            member.rest()
-                                    .json("/config")
-                                    .at(CHANGED)
-                                    .text()
-                                    .equals(Integer.toString(value(round))));
+                    member + " sees the configuration " + settings,
+                    () -> settings(member.rest().json("/config")).equals(settings));
             Eventually.await(
                     member + " sees the history " + history,
                     () -> reset || history(member).containsAll(history));
@@ -58,6 +67,27 @@ final class IntactDcs implements Check {
                     member + " has the system identifier " + systemId,
                     () -> upgraded || systemId(member).equals(systemId));
         }
+        Cluster cluster = round.arena().cluster();
+        Eventually.await(
+                "the DCS has the primary's system identifier",
+                () -> {
+                    Matcher title = TITLE.matcher(cluster.ctl("list"));
+                    return title.find() && title.group(1).equals(systemId(cluster.awaitPrimary()));
+                });
+    }
+
+    private static Map<String, String> settings(JsonTree section) {
+        Map<String, String> found = new TreeMap<>();
+        if (section.value() instanceof Map<?, ?> entries) {
+            entries.forEach((name, value) ->
+                    found.put(
+                            String.valueOf(name),
+                            value instanceof Map
+                                    ? settings(new JsonTree(value)).toString()
+                                    : String.valueOf(value)));
+        }
+        found.keySet().removeAll(OPERATED);
+        return found;
     }
 
     private static String systemId(Member member) throws IOException {

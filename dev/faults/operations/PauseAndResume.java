@@ -16,7 +16,7 @@ final class PauseAndResume implements Operation {
 
     @Override
     public List<Rule> steps() {
-        return List.of(Rule.GUARD_OFF_IN_PAUSE, Rule.LEAVE_RUNNING, Rule.GUARD);
+        return List.of(Rule.GUARD_OFF_IN_PAUSE, Rule.LEAVE_RUNNING);
     }
 
     @Override
