@@ -295,6 +295,26 @@ class MemberCommandsTest {
     }
 
     @Test
+    void reinitDoesNotWaitForALostMember() {
+        bench.members.answer("GET /patroni", 502, "gone");
+        bench.whileWaiting(100, () -> {});
+        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        assertThat(ran.out()).endsWith("is unknown: its agent does not respond\n");
+        assertThat(ran.code()).isEqualTo(4);
+    }
+
+    @Test
+    void reinitIsNoSuccessWhenARestartedAgentRunsWithoutAClone() {
+        Deque<String> replies =
+                new ArrayDeque<>(
+                        List.of("{\"state\": \"stopping\"}", "gone", "{\"state\": \"running\"}"));
+        bench.whileWaiting(20, () -> bench.members.answer("GET /patroni", 200, replies.remove()));
+        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        assertThat(ran.out()).contains("unreachable meanwhile").doesNotContain("completed");
+        assertThat(ran.code()).isEqualTo(4);
+    }
+
+    @Test
     void reinitThatWasRefusedIsNoSuccessThoughTheMemberRuns() {
         bench.members.answer(
                 "GET /patroni",

@@ -7,11 +7,11 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces the data of standbys with a new clone.
 public record Reinitialization(ClusterAccess access) {
@@ -25,6 +25,9 @@ public record Reinitialization(ClusterAccess access) {
     /// The task may start shortly after the request, so a member that still appears unchanged is
     /// considered finished only after this many polls.
     private static final int POLLS_BEFORE_START_MAX = 5;
+
+    /// A minute or more.
+    private static final int SILENT_POLLS_MAX = 30;
 
     /// @param force cancels the member's running task
     public OperationResult begin(MemberStatus member, boolean force, boolean fromLeader) {
@@ -47,7 +50,7 @@ public record Reinitialization(ClusterAccess access) {
     /// @return the worst result
     public OperationResult await(List<MemberStatus> started) {
         List<MemberStatus> waiting = new ArrayList<>(started);
-        Set<MemberStatus> begun = new HashSet<>();
+        Map<MemberStatus, Course> courses = new HashMap<>();
         OperationResult worst = new OperationResult(Outcome.DONE, "Reinitialize is completed");
         for (int poll = 0; !waiting.isEmpty() && poll < POLLS_MAX; poll++) {
             if (!access.progress().showsWaiting()) {
@@ -63,14 +66,12 @@ public record Reinitialization(ClusterAccess access) {
             for (MemberFacts facts : access.facts(waiting)) {
                 String state = facts.state();
                 works.add(facts.name() + ": " + (facts.work() == null ? state : facts.work()));
-                if (state.equals(PostgresState.RUNNING.text())
-                        && (begun.contains(facts.member()) || poll >= POLLS_BEFORE_START_MAX)) {
+                OperationResult end =
+                        courses.computeIfAbsent(facts.member(), _ -> new Course()).end(facts, poll);
+                if (end != null) {
                     waiting.remove(facts.member());
-                    OperationResult end = end(facts);
                     access.progress().step(end.message());
                     worst = end.isSuccess() ? worst : end;
-                } else if (!state.isEmpty() && !state.equals(PostgresState.RUNNING.text())) {
-                    begun.add(facts.member());
                 }
             }
             if (!waiting.isEmpty()) {
@@ -88,13 +89,53 @@ public record Reinitialization(ClusterAccess access) {
                         "Reinitialize is still in progress on: " + ClusterAccess.names(waiting));
     }
 
-    /// A member whose clone failed also returns to running, with its old data.
-    private static OperationResult end(MemberFacts facts) {
-        return facts.alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))
-                ? new OperationResult(
+    /// What the polls have shown of one member.
+    private static final class Course {
+        private boolean begun;
+        private int silentPolls;
+
+        /// An agent that was restarted may have dropped the request, and started the old data.
+        private boolean interrupted;
+
+        /// Returns null while the operation goes on.
+        @Nullable OperationResult end(MemberFacts facts, int poll) {
+            String state = facts.state();
+            if (state.isEmpty()) {
+                interrupted = true;
+                return ++silentPolls < SILENT_POLLS_MAX
+                        ? null
+                        : unknown(facts, "its agent does not respond");
+            }
+            silentPolls = 0;
+            if (!state.equals(PostgresState.RUNNING.text())) {
+                begun = true;
+                interrupted &= !state.equals(PostgresState.CREATING_REPLICA.text());
+                return null;
+            }
+            if (!begun && poll < POLLS_BEFORE_START_MAX) {
+                return null;
+            }
+            // A member whose clone failed also returns to running, with its old data.
+            if (facts.alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))) {
+                return new OperationResult(
                         Outcome.REFUSED,
-                        "Failed: reinitialize for member " + facts.name() + ": " + facts.alarm())
-                : new OperationResult(
-                        Outcome.DONE, "Reinitialize is completed on: " + facts.name());
+                        "Failed: reinitialize for member " + facts.name() + ": " + facts.alarm());
+            }
+            return interrupted
+                    ? unknown(
+                            facts,
+                            "it is running, but its agent was unreachable meanwhile; check its log")
+                    : new OperationResult(
+                            Outcome.DONE, "Reinitialize is completed on: " + facts.name());
+        }
+
+        private static OperationResult unknown(MemberFacts facts, String reason) {
+            return new OperationResult(
+                    Outcome.UNKNOWN,
+                    "The result of reinitialize for member "
+                            + facts.name()
+                            + " is unknown: "
+                            + reason);
+        }
     }
 }

@@ -107,7 +107,7 @@ final class UpgradeWatch {
         result =
                 new OperationResult(
                         Outcome.UNKNOWN,
-                        "The agents do not get on ("
+                        "The agents make no progress ("
                                 + trouble
                                 + "). They continue by themselves; see tamadactl upgrade --status");
         return true;
