@@ -310,6 +310,36 @@ class UpgradeRulesTest {
     }
 
     @Test
+    void a_member_that_has_set_its_data_aside_reports_that_it_has_no_source() {
+        LocalState cloning = LocalState.of(at("second", Stage.JOINED, false).work(), null);
+        Map.of(
+                        upgraded(Role.CLONE).with(A, Progress.CLONED),
+                        cloning,
+                        upgraded(Role.LINK).revertingTo(C, "").takenOver().with(A, Progress.DONE),
+                        LocalState.of(null, null))
+                .forEach((record, local) -> {
+                    Given a =
+                            given().without("b")
+                                    .without("c")
+                                    .nobodyLeads()
+                                    .postgres(new LocalPostgres.NoData(null))
+                                    .upgrade(record)
+                                    .local(local)
+                                    .turn()
+                                    .holds(Rule.WAIT_FOR_BOOTSTRAP)
+                                    .after();
+                    assertThat(
+                                    after(Duration.ofMinutes(1), a)
+                                            .turn()
+                                            .memory()
+                                            .upgrade()
+                                            .problems(a.now)
+                                            .toString())
+                            .contains("upgrade_stalled", "a leader to clone from", "--status");
+                });
+    }
+
+    @Test
     void a_new_member_gets_the_new_programs_only_in_the_upgraded_cluster() {
         LocalState empty = new LocalState(null, null, 15, null, null);
         assertThat(

@@ -31,11 +31,13 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
                             this::free,
                             this::cleanUp,
                             this::analyze,
-                            this::awaitReplay);
+                            this::awaitReplay,
+                            this::awaitSource);
             case ROLLED_BACK ->
                     act.local().work() != null
                             ? act.run(UpgradeTask.DISCARD)
-                            : act.report(record, Progress.DONE);
+                            : d.firstIfAny(
+                                    () -> act.report(record, Progress.DONE), this::awaitSource);
             case STOPPING, CONVERTING, OPENING, REVERTING, RESUMING -> null;
         };
     }
@@ -131,6 +133,18 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
     private @Nullable Decision awaitReplay() {
         return act.local().work() != null && d.seen.postgres().isUp() && !hasNewCommit()
                 ? Actions.again(Actions.SOON)
+                : null;
+    }
+
+    /// To the failover rules this member is empty, but the data that it has set aside may be the
+    /// cluster's last.
+    private @Nullable Decision awaitSource() {
+        boolean setAside =
+                record.phase() == Phase.ROLLED_BACK
+                        ? !record.isLossless()
+                        : act.local().work() != null;
+        return setAside && act.local().systemId() == null && act.view().isLeaderless()
+                ? act.await("a leader to clone from")
                 : null;
     }
 }
