@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -257,6 +258,41 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
+    void theSegmentInWhichAStreamBrokeDoesNotBlockTheArchiverAfterAPromotion() throws IOException {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        TestServer three = archiving("three");
+        Files.createDirectory(archive());
+        one.bootstrap(two, three);
+        one.sql("CREATE TABLE public.t ()");
+        String broken = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        catchUp(three, one);
+        three.succeed(FAST);
+        catchUp(two, one);
+        assertThat(one.manager.fence(one.soon())).isTrue();
+        Files.writeString(archive().resolve(broken), "completed by the former primary");
+        promote(two);
+        awaitArchived(two, fill(two, 1));
+        two.succeed(FAST);
+        three.section.put(
+                "recovery_conf",
+                Map.of(
+                        "restore_command",
+                        "test %%f != %s && cp %s/%%f %%p".formatted(broken, archive())));
+        three.restartAgent();
+        three.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        three.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE, List.of()));
+
+        fill(three, 2);
+        three.sql("CHECKPOINT");
+
+        assertThat(three.site().data.walDirectory().resolve(broken))
+                .as("removed without archiving")
+                .doesNotExist();
+        awaitArchived(three, fill(three, 1));
+    }
+
+    @Test
     void aPlaceholderThatTheArchiveRefusesBlocksNothing() throws IOException {
         TestServer one = archiving("one");
         Files.writeString(
@@ -265,6 +301,10 @@ class ArchiveDeliveryTest extends ServerFixture {
         one.bootstrap();
         one.succeed(FAST);
         one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        String segment =
+                Objects.requireNonNull(
+                        one.sql("SELECT redo_wal_file FROM pg_control_checkpoint()"));
+        Files.writeString(archive().resolve(segment + ".partial"), "of a lost member");
         promote(one, Timeline.of(2));
         awaitArchived(one, fill(one, 1));
         awaitAlarm(one, "wal_not_archived", true);

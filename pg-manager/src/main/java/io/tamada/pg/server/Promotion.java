@@ -7,6 +7,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.IncompleteSegments;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.ShellWords;
 import io.tamada.pg.health.ProgressMeter;
@@ -75,6 +76,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
                 throw new InterruptedException();
             }
             new HistoryFiles(instance.data).skip(instance, task.skipped());
+            new IncompleteSegments(instance.data).beforePromotion();
             refused = order(instance, task.lease());
             if (refused != null) {
                 return refused;
@@ -169,6 +171,7 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
         Thread.ofVirtual()
                 .name("configure-primary")
                 .start(() -> {
+                    new IncompleteSegments(instance.data).afterPromotion();
                     try {
                         configuration.catchUp(instance);
                     } catch (InterruptedException e) {

@@ -1,0 +1,81 @@
+package io.tamada.pg.archive;
+
+import io.tamada.ha.model.Errors;
+import io.tamada.pg.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Keeps a promoted server from archiving its copy of a segment in which a stream ended. Another
+/// member may have archived that segment, so the archive would refuse the copy, and the archiver
+/// would never get past it.
+///
+/// A failure must not prevent a promotion, and an archiver that is stuck raises its own alarm.
+public final class IncompleteSegments {
+
+    private static final System.Logger LOG = System.getLogger(IncompleteSegments.class.getName());
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+    private final WalQueue wal;
+
+    public IncompleteSegments(DataDirectory data) {
+        wal = new WalQueue(data.walDirectory());
+    }
+
+    /// The last segment of a timeline or of a base backup may have no status file, and a primary
+    /// archives such a segment before it removes it. This marks those that a later timeline
+    /// continues, or that precede an archived one.
+    public void beforePromotion() {
+        try {
+            Set<String> numbers = new HashSet<>();
+            boolean passed = false;
+            for (String name : segments()) {
+                Path done = wal.statuses().resolve(name + ".done");
+                boolean continued = !numbers.add(name.substring(8));
+                if (Files.exists(done)) {
+                    passed = true;
+                } else if ((continued || passed) && !Files.exists(wal.ready(name))) {
+                    Files.createFile(done);
+                }
+            }
+        } catch (IOException e) {
+            failed(e);
+        }
+    }
+
+    /// A promotion archives the segment as `.partial`. If it has passed over a timeline number,
+    /// another server may have been promoted within the same segment.
+    public void afterPromotion() {
+        try {
+            int current = segments().stream().findFirst().map(WalQueue::timeline).orElse(0);
+            for (String name : wal.waiting()) {
+                if (name.endsWith(".partial") && WalQueue.timeline(name) + 1 < current) {
+                    wal.markDone(name);
+                }
+            }
+        } catch (IOException e) {
+            failed(e);
+        }
+    }
+
+    /// The newest timeline comes first.
+    private List<String> segments() throws IOException {
+        return DataDirectory.entries(wal.directory()).stream()
+                .map(file -> String.valueOf(file.getFileName()))
+                .filter(SEGMENT.asMatchPredicate())
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    private static void failed(IOException cause) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Could not exclude incomplete WAL segments from archiving: {0}",
+                Errors.text(cause));
+    }
+}
