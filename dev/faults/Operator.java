@@ -30,6 +30,9 @@ final class Operator {
     /// These tell of the past for some minutes, and need no action.
     private static final Set<String> NOTICES = Set.of("shutdown_blocked");
 
+    /// The exit code of a command that ran into the harness's timeout.
+    private static final int KILLED = 137;
+
     private final Round round;
     private final Map<String, Long> standingSince = new HashMap<>();
     private String lastSeen = "";
@@ -70,6 +73,9 @@ final class Operator {
                                                         lines.size()
                                                                 - (result.code() == 0 ? 1 : 6)),
                                                 lines.size()))));
+        if (result.code() == KILLED) {
+            round.violated("tamadactl " + verb + " did not end");
+        }
         return result;
     }
 
