@@ -67,7 +67,8 @@ final class Etcd3Watch implements AutoCloseable {
         boolean followed = true;
         try {
             while (!wire.isClosed()) {
-                Signed signed = wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT));
+                Signed signed =
+                        wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT), this::beginAnew);
                 boolean follows = signed != null && follow(signed);
                 if (follows || followed) {
                     subscribers.tell(Hint.CONNECTION);
@@ -82,7 +83,8 @@ final class Etcd3Watch implements AutoCloseable {
         }
     }
 
-    /// Restarts the stream, because its revisions no longer match those of the etcd cluster.
+    /// Restarts the stream, because its server has been left, or its revisions no longer match
+    /// those of the etcd cluster.
     void beginAnew() {
         following.countDown();
     }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends gRPC calls to any etcd server that responds, each with a deadline.
@@ -37,6 +38,7 @@ final class Etcd3Wire implements AutoCloseable {
     private final TimeSource time;
     private final @Nullable ServiceLookup lookup;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Consumer<Endpoint> onResponse = _ -> {};
 
     /// Applies the credentials of the changed settings. Other values are ignored.
     void reload(EtcdSettings changed) {
@@ -154,6 +156,7 @@ final class Etcd3Wire implements AutoCloseable {
         Unary.Result<A> result = authentication.call(channel, method, request, own);
         if (result instanceof Unary.Result.Answer<A>(A answer)) {
             servers.prefer(endpoint);
+            onResponse.accept(endpoint);
             discovery.answered(endpoint, within -> authentication.clientUrls(channel, within), by);
             return new Attempt<>(new Reply.Answered<>(answer), false);
         }
@@ -231,13 +234,23 @@ final class Etcd3Wire implements AutoCloseable {
 
     /// Returns an established connection for a stream.
     ///
+    /// @param moved called when calls have moved to another server. A stream to a lost host would
+    ///   stay silent until its keepalive fails
     /// @return null if no server is reachable in time
-    EtcdAuthentication.@Nullable Signed stream(Deadline by) throws InterruptedException {
+    EtcdAuthentication.@Nullable Signed stream(Deadline by, Runnable moved)
+            throws InterruptedException {
         List<Endpoint> order = servers(by);
         for (int i = 0; i < order.size() && closed.getCount() > 0; i++) {
             try {
                 ManagedChannel channel = channels.to(order.get(i), share(by, order.size() - i));
                 if (isConnected(channel, share(by, order.size() - i))) {
+                    Endpoint streamed = order.get(i);
+                    onResponse =
+                            server -> {
+                                if (!server.equals(streamed)) {
+                                    moved.run();
+                                }
+                            };
                     return authentication.signed(channel, by);
                 }
             } catch (UncheckedIOException e) {

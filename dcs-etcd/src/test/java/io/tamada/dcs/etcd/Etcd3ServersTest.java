@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +115,29 @@ class Etcd3ServersTest {
                 () -> store.range(within(10)) instanceof Range.Seen(var keys) && keys.isEmpty());
         assertThat(store.renewSession(session, KEY, within(60)))
                 .isInstanceOf(SessionResult.Lost.class);
+    }
+
+    /// With a short `retry_timeout`, no attempt lasts long enough to close the connection.
+    @Test
+    void theWatchMovesToTheServerThatResponds() throws Exception {
+        List<EtcdServer> servers = three();
+        EtcdServer first = servers.getLast();
+        Etcd3Store store = store(first.port(), servers.getFirst().port());
+        CountDownLatch connected = new CountDownLatch(1);
+        store.watch(_ -> connected.countDown());
+        connected.await();
+
+        first.freeze(true);
+        Eventually.await(
+                "another server responds", () -> store.range(within(1)) instanceof Range.Seen);
+        first.freeze(false);
+
+        Eventually.await(
+                "it has the watch",
+                () ->
+                        servers.getFirst()
+                                .get("/metrics")
+                                .contains("\netcd_debugging_mvcc_watcher_total 1\n"));
     }
 
     @Test
