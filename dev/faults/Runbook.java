@@ -39,6 +39,10 @@ record Runbook(Round round) {
                             named.contains("tamadactl reinit"),
                             () -> operator.run("reinit", member, "--force"));
             case "no_leader" -> when(named.contains("tamadactl failover"), this::failOver);
+            case "foreign_timeline" ->
+                    when(
+                            named.contains("tamadactl switchover"),
+                            () -> operator.run("switchover", "--force"));
             case "upgrade_unfinished" ->
                     when(
                             named.contains("--finish"),

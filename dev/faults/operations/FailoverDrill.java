@@ -18,8 +18,9 @@ final class FailoverDrill implements Operation {
 
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(30);
 
-    /// The manual says that an election can still accept a member with these objections.
-    private static final Pattern CAUTIOUS = Pattern.compile("code=(no_wal|unreachable|lag)\\b");
+    /// The manual says that an election can still succeed against these codes.
+    private static final Pattern CAUTIOUS =
+            Pattern.compile("code=(no_wal|unreachable|lag|dcs_voter_lost)\\b");
 
     @Override
     public String name() {
@@ -63,7 +64,7 @@ final class FailoverDrill implements Operation {
             boolean excused =
                     promised
                             ? !round.allowances().isFailoverPredictable()
-                            : CAUTIOUS.matcher(outlook.text()).find();
+                            : CAUTIOUS.matcher(verdict.text()).find();
             if (succeeded != promised && !excused) {
                 round.violated(
                         "the failover %s, against the verdict %s"

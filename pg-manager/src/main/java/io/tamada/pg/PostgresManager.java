@@ -24,8 +24,8 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.archive.ArchiveCheck;
 import io.tamada.pg.archive.Delivery;
-import io.tamada.pg.archive.HoleCheck;
 import io.tamada.pg.bootstrap.SourceCheck;
 import io.tamada.pg.bootstrap.TemporaryLogin;
 import io.tamada.pg.config.Configuration;
@@ -116,7 +116,7 @@ public final class PostgresManager implements PostgresControl {
     private final TargetTimeline target;
     private final Tasks tasks;
     private final Delivery delivery;
-    private final HoleCheck holes;
+    private final ArchiveCheck archive;
     private final Set<String> firstLocation;
     private volatile PostgresInstance instance;
     private volatile ServerSettings local;
@@ -175,7 +175,7 @@ public final class PostgresManager implements PostgresControl {
         slots = new ReplicationSlots();
         divergence = new DivergenceCheck(memory);
         delivery = new Delivery(time, configuration::releaseWal);
-        holes = new HoleCheck(time);
+        archive = new ArchiveCheck(time);
         tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof, delivery);
     }
 
@@ -344,7 +344,7 @@ public final class PostgresManager implements PostgresControl {
         standbys.update(seen, memory.ordered.cluster());
         readBack.update(now, seen);
         delivery.update(now, seen);
-        holes.update(now, seen, dataFacts.history(), memory.ordered.cluster());
+        archive.update(now, seen, dataFacts.history(), memory.ordered.cluster());
         return seen;
     }
 
@@ -419,7 +419,7 @@ public final class PostgresManager implements PostgresControl {
                         checkpoint.problems(),
                         readBack.problems(),
                         delivery.problems(),
-                        holes.problems(),
+                        archive.problems(),
                         configuration.problems(),
                         callbacks.problems(instance.settings))
                 .flatMap(List::stream)

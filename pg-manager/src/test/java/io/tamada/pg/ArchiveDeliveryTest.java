@@ -8,9 +8,11 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.pg.archive.HoleCheck;
+import io.tamada.pg.archive.ArchiveCheck;
+import io.tamada.pg.archive.Spool;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.DataDirectory;
 import io.tamada.testkit.ManualTime;
@@ -181,6 +183,25 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
+    void theWalOfAPromotionWithoutTheLeaseIsNotKeptForTheArchive() throws Exception {
+        TestServer one = archiving("one");
+        TestServer two = archiving("two");
+        one.bootstrap(two);
+        promote(two);
+        fill(two, 1);
+        var _ = two.primary();
+        two.manager.storeTimelineOrigin(
+                new TimelineOrigin(
+                        two.manager.dataFacts().lineage().promotions().getLast(), false));
+        Path statuses = two.site().data.walDirectory().resolve("archive_status");
+        assertThat(statuses.resolve("00000002.history.ready")).exists();
+
+        two.succeed(new PostgresTask.Reinitialize(one.upstream(), false));
+
+        assertThat(Spool.of(two.site()).size()).isZero();
+    }
+
+    @Test
     void crashRecoveryNeitherWaitsForTheArchiveNorRepeatsIt() throws IOException {
         TestServer one = archiving("one");
         Files.createDirectory(archive());
@@ -200,7 +221,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void aNewPrimaryReportsWhatALostOneHadNotArchived() throws IOException {
+    void aPrimaryReportsAHoleAndAForeignTimelineInTheArchive() throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         Path asked = Files.createFile(folder.resolve("asked"));
@@ -222,7 +243,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         promote(two);
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
-        HoleCheck check = new HoleCheck(time);
+        ArchiveCheck check = new ArchiveCheck(time);
         PostgresInstance instance = two.site();
         BiFunction<LocalPostgres, Integer, List<Problem>> problems =
                 (seen, confirmed) -> {
@@ -255,6 +276,11 @@ class ArchiveDeliveryTest extends ServerFixture {
         two.await("the alarm again", seen -> !problems.apply(seen, 0).isEmpty());
         Files.copy(one.site().data.walDirectory().resolve(last), archive().resolve(last));
         two.await("its end", seen -> problems.apply(seen, 0).isEmpty());
+
+        Files.writeString(archive().resolve("00000003.history"), "of a trial restore");
+        two.await(
+                "the alarm for a later timeline",
+                seen -> problems.apply(seen, 0).toString().contains("foreign_timeline"));
     }
 
     @Test

@@ -40,7 +40,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         "archiving_failed",
                                         "wal_not_archived",
                                         "archive_incomplete",
-                                        "timeline_gap"),
+                                        "timeline_gap",
+                                        "foreign_timeline"),
                                 checked(
                                         health,
                                         facts,

@@ -128,12 +128,17 @@ public final class ArchiveCommands {
         return tryRestore(command, name, instance.settings.startTimeout).succeeded();
     }
 
-    /// Restores a file to a temporary directory, and deletes it.
+    /// Restores a file to a temporary directory, and deletes it. A command that leaves no file has
+    /// failed.
     public CommandResult tryRestore(String command, String name, Duration timeout)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("tamada-trial-");
         try {
-            return new CommandRunner().run(shell(command, directory.resolve(name)), timeout);
+            Path file = directory.resolve(name);
+            CommandResult result = new CommandRunner().run(shell(command, file), timeout);
+            return result.succeeded() && !Files.exists(file)
+                    ? new CommandResult(1, "", "")
+                    : result;
         } finally {
             DataRemoval.deleteTree(directory);
         }

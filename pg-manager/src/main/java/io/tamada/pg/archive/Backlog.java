@@ -1,10 +1,12 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.server.Binaries;
 import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.storage.PgVersion;
+import io.tamada.pg.timeline.OriginFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,22 @@ public final class Backlog {
         if (control != null && control.state().wasPrimary()) {
             replace(waiting);
         }
+    }
+
+    /// Gives up the files of a promotion without the lease, when its data is replaced. The cluster
+    /// may use that timeline number for other WAL.
+    void dropUnauthorized() throws IOException {
+        TimelineOrigin origin = OriginFile.read(instance.data);
+        if (origin == null || origin.authorized()) {
+            return;
+        }
+        for (String name : waiting()) {
+            if (WalQueue.timeline(name) == origin.promotion().timeline().value()
+                    || name.endsWith(".partial")) {
+                wal.markDone(name);
+            }
+        }
+        prune();
     }
 
     /// Whether the server must keep its WAL for the listed files.

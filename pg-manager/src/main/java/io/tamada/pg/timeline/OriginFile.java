@@ -35,7 +35,7 @@ public final class OriginFile {
         current = waiting != null ? waiting : read(data);
     }
 
-    private static @Nullable TimelineOrigin read(DataDirectory data) {
+    public static @Nullable TimelineOrigin read(DataDirectory data) {
         try {
             String line = Files.readString(data.file(FILE)).strip();
             Lineage named = Lineage.parse(line.substring(line.indexOf(' ') + 1));

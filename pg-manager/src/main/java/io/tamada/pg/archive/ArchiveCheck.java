@@ -1,5 +1,6 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Errors;
 import io.tamada.ha.model.LocalPostgres;
@@ -13,6 +14,7 @@ import io.tamada.pg.server.PostgresInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -21,16 +23,20 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Has a primary ask the archive for the last WAL of its predecessors, because a host that is lost
-/// cannot report its backlog.
+/// Has a primary ask the archive for what other servers have done to it: a lost predecessor leaves
+/// a hole, and a server that was promoted by hand leaves a later timeline.
 ///
 /// A missing file is a hole only if `restore_command` returns both an earlier and a later segment.
 /// Otherwise the archive may be down, may have begun later, or may have expired the file.
-public final class HoleCheck {
+public final class ArchiveCheck {
 
-    private static final System.Logger LOG = System.getLogger(HoleCheck.class.getName());
-    private static final Duration INTERVAL = Duration.ofSeconds(10);
-    private static final Duration INTERVAL_MAX = Duration.ofMinutes(15);
+    private static final System.Logger LOG = System.getLogger(ArchiveCheck.class.getName());
+    private static final AlarmCode FOREIGN = AlarmCode.warning("foreign_timeline");
+    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /// A switch whose files have expired stays undecided, so it is checked less and less often.
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
 
     /// Each switch costs the download of a segment after every promotion and start of the agent.
     private static final int SWITCHES_MAX = 8;
@@ -42,7 +48,7 @@ public final class HoleCheck {
     private record Subject(
             TimelineHistory history, Timeline current, int confirmed, String command) {}
 
-    public HoleCheck(TimeSource time) {
+    public ArchiveCheck(TimeSource time) {
         this.time = time;
     }
 
@@ -83,8 +89,9 @@ public final class HoleCheck {
         private final Semaphore turn = new Semaphore(1);
         private final Set<String> archived = new HashSet<>();
         private Set<String> holes = Set.of();
-        private Duration interval = INTERVAL;
-        private volatile Deadline due = Deadline.after(time, INTERVAL);
+        private Duration backoff = SOON;
+        private Deadline holesDue = Deadline.after(time, SOON);
+        private volatile Deadline due = holesDue;
         private volatile List<Problem> problems = List.of();
 
         Search(Subject subject) {
@@ -99,10 +106,21 @@ public final class HoleCheck {
 
         private void run(PostgresInstance instance) {
             try {
-                Set<String> found = findHoles(instance);
-                // By the second round, a former primary that still runs has delivered its backlog.
-                problems = found.stream().filter(holes::contains).map(this::problem).toList();
-                holes = found;
+                List<Problem> found = new ArrayList<>();
+                if (holesDue.hasPassed()) {
+                    holesDue = Deadline.after(time, backoff);
+                    backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX));
+                    Set<String> before = holes;
+                    holes = findHoles(instance);
+                    // By the second round, a former primary that still runs has delivered its
+                    // backlog.
+                    holes.stream().filter(before::contains).map(this::hole).forEach(found::add);
+                }
+                String next = HistoryFiles.name(subject.current().value() + 1);
+                if (new ArchiveCommands(instance).has(subject.command(), next)) {
+                    found.add(foreign(next));
+                }
+                problems = List.copyOf(found);
             } catch (IOException e) {
                 LOG.log(
                         System.Logger.Level.WARNING,
@@ -111,8 +129,8 @@ public final class HoleCheck {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
-                due = Deadline.after(time, holes.isEmpty() ? interval : INTERVAL);
-                interval = Collections.min(List.of(interval.multipliedBy(2), INTERVAL_MAX));
+                holesDue = holes.isEmpty() ? holesDue : Deadline.after(time, SOON);
+                due = holesDue.within(INTERVAL);
                 turn.release();
             }
         }
@@ -162,7 +180,16 @@ public final class HoleCheck {
             return false;
         }
 
-        private Problem problem(String missing) {
+        private Problem foreign(String history) {
+            return FOREIGN.problem(
+                    "the archive has "
+                            + history
+                            + " of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server",
+                    "stop that server, then run tamadactl switchover, which passes over its timeline; until then restore to timeline "
+                            + subject.current().value());
+        }
+
+        private Problem hole(String missing) {
             return Delivery.LOST.problem(
                     "the archive lacks "
                             + missing
