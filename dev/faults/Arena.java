@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// One cluster as in production, with its clients and its backups.
 @NullMarked
@@ -44,6 +46,9 @@ final class Arena {
     private final Logs logs = new Logs(machines);
     private final List<String> revoked = new CopyOnWriteArrayList<>();
     private final ExecutorService watchers = Executors.newCachedThreadPool();
+    private volatile @Nullable Sighting sighting;
+
+    private record Sighting(Machine primary, long nanos) {}
 
     /// Work that may fail in any way.
     interface Work {
@@ -203,13 +208,17 @@ final class Arena {
 
     /// Waits for a primary.
     Machine primary() {
-        return machine(cluster.awaitPrimary().name());
+        Machine found = machine(cluster.awaitPrimary().name());
+        sighting = new Sighting(found, System.nanoTime());
+        return found;
     }
 
-    /// The server that last became writable. Unlike a request, this never waits for a frozen
-    /// member.
+    /// The server that has become writable since [#primary] last returned, or else that one. Unlike
+    /// a request, this never waits for a frozen member.
     Machine lastPrimary() {
-        return logs.last(Logs.WRITABLE).machine();
+        Sighting last = Objects.requireNonNull(sighting);
+        List<Logs.Line> later = logs.since(last.nanos(), Logs.WRITABLE);
+        return later.isEmpty() ? last.primary() : later.getLast().machine();
     }
 
     /// The IDs of the primary's rows.

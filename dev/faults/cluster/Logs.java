@@ -72,11 +72,4 @@ final class Logs {
     boolean has(Machine machine, long sinceNanos, String text) {
         return since(sinceNanos, text).stream().anyMatch(line -> line.machine().equals(machine));
     }
-
-    synchronized Line last(String text) {
-        return lines.reversed().stream()
-                .filter(line -> line.text().contains(text))
-                .findFirst()
-                .orElseThrow();
-    }
 }
