@@ -150,6 +150,17 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
+    void aPromotionSinceTheLastProbeIsNoReasonForARewind() throws Exception {
+        TestServer one = server("one");
+        TestServer two = server("two");
+        one.bootstrap(two);
+        two.sql("SELECT pg_promote()");
+
+        assertThat(two.manager.divergenceFrom(one.upstream(), two.soon()))
+                .isInstanceOf(Divergence.Undecided.class);
+    }
+
+    @Test
     void twoPromotionsAtOnePositionAreToldApart() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");

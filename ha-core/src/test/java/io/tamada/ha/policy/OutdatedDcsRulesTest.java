@@ -17,7 +17,9 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -182,6 +184,18 @@ class OutdatedDcsRulesTest {
                 .optime(0)
                 .turn()
                 .passes(Rule.RETAKE_LEASE);
+    }
+
+    @Test
+    void a_promotion_by_hand_is_recorded_during_a_task_but_half_rewound_data_is_not_one() {
+        Given a =
+                wroteTheTimeline()
+                        .origin("1@0/0", true)
+                        .running(new PostgresTask.Rewind(Upstream.none()));
+        assertThat(Origins.toStore(a.primary(2, 1000).observation()))
+                .extracting(TimelineOrigin::authorized)
+                .isEqualTo(false);
+        assertThat(Origins.isUnauthorized(a.down(Given.shutDown()).observation())).isFalse();
     }
 
     @Test

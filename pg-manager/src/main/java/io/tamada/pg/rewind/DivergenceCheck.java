@@ -67,7 +67,7 @@ public final class DivergenceCheck {
         return control == null ? null : Local.of(control);
     }
 
-    private static @Nullable Local askRunning(PostgresInstance instance) {
+    private @Nullable Local askRunning(PostgresInstance instance) {
         Sql.Target target = instance.local();
         // A replication connection accepts no SQL before PostgreSQL 10. A database replication
         // connection needs no separate line in pg_hba.conf.
@@ -83,7 +83,11 @@ public final class DivergenceCheck {
             // Read the timeline after the position: a standby may switch timelines in between, and
             // a position on the new timeline would be past the end of the old one.
             SourceHistory.Identity own = SourceHistory.Identity.of(replication);
-            return end == null
+            // The policy must see a promotion by hand before it acts on the divergence.
+            boolean unnoticed =
+                    !memory.role.wasPrimary()
+                            && "f".equals(instance.sql.one("SELECT pg_is_in_recovery()"));
+            return end == null || unnoticed
                     ? null
                     : new Local(own.timeline(), Lsn.parse(end), true, own.systemId());
         } catch (SQLException e) {

@@ -2,6 +2,7 @@ package io.tamada.ha.policy.election;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberStatus;
@@ -9,6 +10,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
+import io.tamada.ha.port.PostgresTask;
 import org.jspecify.annotations.Nullable;
 
 /// Determines whether the local timeline is the cluster's. A timeline that the DCS lacks means
@@ -30,11 +32,15 @@ public final class Origins {
         return origin != null && !origin.authorized();
     }
 
-    /// Returns what must replace the stored origin; null if it stays. A task may be replacing the
-    /// data, and a server in recovery passes through earlier timelines.
+    /// Returns what must replace the stored origin; null if it stays. During a task that is only a
+    /// promotion by hand, whose evidence the next start erases. A server in recovery passes through
+    /// earlier timelines.
     public static @Nullable TimelineOrigin toStore(Observation seen) {
         TimelineOrigin stored = seen.origin();
-        TimelineOrigin now = seen.task() instanceof TaskView.Running ? null : of(seen);
+        boolean promotedByHand =
+                seen.postgres() instanceof LocalPostgres.Primary && isUnauthorized(seen);
+        TimelineOrigin now =
+                seen.task() instanceof TaskView.Running && !promotedByHand ? null : of(seen);
         if (now == null || stored == null) {
             return now;
         }
@@ -54,6 +60,9 @@ public final class Origins {
         if (stored != null && stored.describes(mine) && (stored.authorized() || !isInUse(seen))) {
             return stored;
         }
+        if (isHalfRewound(seen)) {
+            return null;
+        }
         Lineage.Promotion latest = mine.promotions().getLast();
         ClusterView view = seen.view();
         if (isInUse(seen) || (view != null && isExpected(seen, view))) {
@@ -65,6 +74,13 @@ public final class Origins {
                         && hasWritten(seen)
                         && (stored != null || leaderWroteElsewhere(view, mine));
         return proven ? new TimelineOrigin(latest, false) : null;
+    }
+
+    /// Such data has the leader's WAL and stored origin, but still its own control file.
+    private static boolean isHalfRewound(Observation seen) {
+        return seen.postgres().running() == null
+                && (seen.runs(PostgresTask.Rewind.class)
+                        || seen.data().interrupted() == DataFacts.Interrupted.REWIND);
     }
 
     /// Whether a leader has used the local timeline. A standby cluster uses any that its source
