@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class Restorable implements Check {
 
     /// A former primary may still be delivering WAL, and an alarm takes time to appear.
-    private static final Duration COMPLETE_MAX = Duration.ofSeconds(120);
+    private static final Duration COMPLETE_MAX = Duration.ofMinutes(2);
 
     @Override
     public void before(Round round) {
