@@ -89,6 +89,7 @@ public final class ArchiveCheck {
         private final Semaphore turn = new Semaphore(1);
         private final Set<String> archived = new HashSet<>();
         private Set<String> holes = Set.of();
+        private List<Problem> lasting = List.of();
         private Duration backoff = SOON;
         private Deadline holesDue = Deadline.after(time, SOON);
         private volatile Deadline due = holesDue;
@@ -106,7 +107,6 @@ public final class ArchiveCheck {
 
         private void run(PostgresInstance instance) {
             try {
-                List<Problem> found = new ArrayList<>();
                 if (holesDue.hasPassed()) {
                     holesDue = Deadline.after(time, backoff);
                     backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX));
@@ -114,8 +114,9 @@ public final class ArchiveCheck {
                     holes = findHoles(instance);
                     // By the second round, a former primary that still runs has delivered its
                     // backlog.
-                    holes.stream().filter(before::contains).map(this::hole).forEach(found::add);
+                    lasting = holes.stream().filter(before::contains).map(this::hole).toList();
                 }
+                List<Problem> found = new ArrayList<>(lasting);
                 String next = HistoryFiles.name(subject.current().value() + 1);
                 if (new ArchiveCommands(instance).has(subject.command(), next)) {
                     found.add(foreign(next));

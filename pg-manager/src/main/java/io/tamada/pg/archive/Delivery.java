@@ -238,7 +238,7 @@ public final class Delivery implements AutoCloseable {
                                                         ? " (and " + (names.size() - 1) + " more)"
                                                         : "",
                                                 error == null ? "" : ": " + error),
-                                "repair archiving, and the agent delivers it; if the archive has a file of that name already, or its timeline was abandoned, delete  "
+                                "repair archiving, and the agent delivers it; if the archive has a file of that name already, or its timeline was abandoned, delete "
                                         + queue.ready(first)));
     }
 

@@ -32,9 +32,9 @@ public final class Origins {
         return origin != null && !origin.authorized();
     }
 
-    /// Returns what must replace the stored origin; null if it stays. During a task that is only a
-    /// promotion by hand, whose evidence the next start erases. A server in recovery passes through
-    /// earlier timelines.
+    /// Returns what must replace the stored origin; null if it stays. A task may be replacing the
+    /// data, so it defers all but a promotion by hand, whose evidence the next start erases. A
+    /// server in recovery passes through earlier timelines.
     public static @Nullable TimelineOrigin toStore(Observation seen) {
         TimelineOrigin stored = seen.origin();
         boolean promotedByHand =
