@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -123,21 +122,22 @@ class Etcd3ServersTest {
         List<EtcdServer> servers = three();
         EtcdServer first = servers.getLast();
         Etcd3Store store = store(first.port(), servers.getFirst().port());
-        CountDownLatch connected = new CountDownLatch(1);
-        store.watch(_ -> connected.countDown());
-        connected.await();
+        assertThat(store.range(within(60))).isInstanceOf(Range.Seen.class);
+        store.watch(_ -> {});
+        awaitWatch(first);
 
         first.freeze(true);
         Eventually.await(
                 "another server responds", () -> store.range(within(1)) instanceof Range.Seen);
         first.freeze(false);
 
+        awaitWatch(servers.getFirst());
+    }
+
+    private static void awaitWatch(EtcdServer server) {
         Eventually.await(
-                "it has the watch",
-                () ->
-                        servers.getFirst()
-                                .get("/metrics")
-                                .contains("\netcd_debugging_mvcc_watcher_total 1\n"));
+                "the server has the watch",
+                () -> server.get("/metrics").contains("\netcd_debugging_mvcc_watcher_total 1\n"));
     }
 
     @Test
