@@ -44,7 +44,7 @@ public final class ArchiveCheck {
     private final TimeSource time;
     private volatile @Nullable Search search;
 
-    /// A search begins anew when any of this changes.
+    /// A search restarts when any of this changes.
     private record Subject(
             TimelineHistory history, Timeline current, int confirmed, String command) {}
 

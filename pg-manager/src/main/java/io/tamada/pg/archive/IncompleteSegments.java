@@ -2,6 +2,7 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Errors;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// Keeps a promoted server from archiving its copy of a segment in which a stream ended. Another
 /// member may have archived that segment, so the archive would refuse the copy, and the archiver
@@ -19,12 +19,13 @@ import java.util.regex.Pattern;
 public final class IncompleteSegments {
 
     private static final System.Logger LOG = System.getLogger(IncompleteSegments.class.getName());
-    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     private final WalQueue wal;
+    private final HistoryFiles timelines;
 
     public IncompleteSegments(DataDirectory data) {
         wal = new WalQueue(data.walDirectory());
+        timelines = new HistoryFiles(data);
     }
 
     /// The last segment of a timeline or of a base backup may have no status file, and a primary
@@ -52,7 +53,7 @@ public final class IncompleteSegments {
     /// another server may have been promoted within the same segment.
     public void afterPromotion() {
         try {
-            int current = segments().stream().findFirst().map(WalQueue::timeline).orElse(0);
+            int current = timelines.newestWithWal();
             for (String name : wal.waiting()) {
                 if (name.endsWith(".partial") && WalQueue.timeline(name) + 1 < current) {
                     wal.markDone(name);
@@ -65,9 +66,9 @@ public final class IncompleteSegments {
 
     /// The newest timeline comes first.
     private List<String> segments() throws IOException {
-        return DataDirectory.entries(wal.directory()).stream()
+        return timelines
+                .segments()
                 .map(file -> String.valueOf(file.getFileName()))
-                .filter(SEGMENT.asMatchPredicate())
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }

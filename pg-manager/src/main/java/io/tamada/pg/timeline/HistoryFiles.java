@@ -164,7 +164,7 @@ public final class HistoryFiles {
     }
 
     /// Returns the highest timeline of any WAL segment; 0 if there is none.
-    int newestWithWal() throws IOException {
+    public int newestWithWal() throws IOException {
         return segments()
                 .mapToInt(file ->
                         Integer.parseUnsignedInt(String.valueOf(file.getFileName()), 0, 8, 16))
@@ -182,7 +182,7 @@ public final class HistoryFiles {
         }
     }
 
-    private Stream<Path> segments() throws IOException {
+    public Stream<Path> segments() throws IOException {
         return DataDirectory.entries(directory()).stream()
                 .filter(file -> SEGMENT.matcher(String.valueOf(file.getFileName())).matches());
     }

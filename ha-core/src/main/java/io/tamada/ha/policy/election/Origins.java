@@ -37,10 +37,14 @@ public final class Origins {
     /// server in recovery passes through earlier timelines.
     public static @Nullable TimelineOrigin toStore(Observation seen) {
         TimelineOrigin stored = seen.origin();
+        TimelineOrigin now = of(seen);
         boolean promotedByHand =
-                seen.postgres() instanceof LocalPostgres.Primary && isUnauthorized(seen);
-        TimelineOrigin now =
-                seen.task() instanceof TaskView.Running && !promotedByHand ? null : of(seen);
+                seen.postgres() instanceof LocalPostgres.Primary
+                        && now != null
+                        && !now.authorized();
+        if (seen.task() instanceof TaskView.Running && !promotedByHand) {
+            return null;
+        }
         if (now == null || stored == null) {
             return now;
         }
