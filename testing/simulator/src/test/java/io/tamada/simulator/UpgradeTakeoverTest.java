@@ -70,4 +70,14 @@ class UpgradeTakeoverTest {
         assertThat(cluster.recovers()).isTrue();
         assertThat(cluster.broken()).isEmpty();
     }
+
+    @Test
+    void aRollbackStopsAPrimaryThatLocksItsAgentOut() {
+        cluster.happensFor(Duration.ofMinutes(1), new Fault.ExhaustConnections("a"));
+        operator.rollBack();
+        cluster.passTtls(3);
+
+        assertThat(cluster.primary()).isEqualTo("b");
+        assertThat(cluster.broken()).isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.tamada.simulator.invariant;
 
+import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.simulator.world.PostgresServer;
 import java.util.function.BooleanSupplier;
 
@@ -16,10 +17,17 @@ public final class ServingPrimaryStays extends Watching {
 
     @Override
     public void stopsServing(PostgresServer server) {
-        if (server.locksAgentOut() && quiet.getAsBoolean()) {
+        if (server.locksAgentOut() && quiet.getAsBoolean() && !isChangingVersion()) {
             violated(
                     server.machine().name()
                             + " was stopped only because its agent could not log in");
         }
+    }
+
+    private boolean isChangingVersion() {
+        UpgradeRecord upgrade = judgement().upgrade();
+        return upgrade != null
+                && (upgrade.phase() == UpgradeRecord.Phase.STOPPING
+                        || upgrade.phase().isTakeover());
     }
 }
