@@ -18,6 +18,7 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.config.ConfigFiles;
 import io.tamada.pg.config.ParameterTrial;
 import io.tamada.pg.config.Parameters;
+import io.tamada.pg.process.Command;
 import io.tamada.pg.process.OsProcess;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.server.PostgresInstance;
@@ -154,7 +155,12 @@ class RealPostgresTest extends ServerFixture {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
-        two.sql("SELECT pg_promote()");
+        PostgresInstance instance = two.site();
+        Command promote =
+                Command.of(
+                        instance.binaries.path("pg_ctl"), "promote", "-D", two.data().toString());
+        assertThat(instance.runner.run(promote, TestServer.PATIENCE).succeeded()).isTrue();
+        two.awaitTrue("the promotion", () -> two.sql("SELECT pg_is_in_recovery()").equals("f"));
 
         assertThat(two.manager.divergenceFrom(one.upstream(), two.soon()))
                 .isInstanceOf(Divergence.Undecided.class);
