@@ -1,7 +1,6 @@
 package demo;
 
 import io.tamada.ha.time.SystemTime;
-import io.tamada.harness.Host;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import java.io.IOException;
@@ -93,21 +92,10 @@ public final class Benchmark {
         Map<String, Contender> all = new LinkedHashMap<>();
         all.put(
                 "patroni",
-                new Contender(
-                        "Patroni",
-                        Software.patroni(patroni),
-                        Timings.DEFAULT,
-                        false,
-                        Host.LOOPBACK));
-        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false, Host.LOOPBACK));
-        all.put(
-                "fast",
-                new Contender(
-                        "Tamada, `profile: fast`", tamada, Timings.FAST, false, Host.LOOPBACK));
-        all.put(
-                "embedded",
-                new Contender(
-                        "Tamada, embedded DCS", tamada, Timings.DEFAULT, true, Host.LOOPBACK));
+                new Contender("Patroni", Software.patroni(patroni), Timings.DEFAULT, false));
+        all.put("tamada", new Contender("Tamada", tamada, Timings.DEFAULT, false));
+        all.put("fast", new Contender("Tamada, `profile: fast`", tamada, Timings.FAST, false));
+        all.put("embedded", new Contender("Tamada, embedded DCS", tamada, Timings.DEFAULT, true));
         return all.entrySet().stream()
                 .filter(each -> names.isEmpty() || names.contains(each.getKey()))
                 .map(Map.Entry::getValue)

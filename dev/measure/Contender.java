@@ -1,6 +1,5 @@
 package demo;
 
-import io.tamada.harness.Host;
 import io.tamada.harness.Software;
 import io.tamada.harness.Timings;
 import java.util.ArrayList;
@@ -16,17 +15,14 @@ final class Contender {
     private final Software software;
     private final Timings timings;
     private final boolean embedded;
-    private final Host host;
     private final Map<Measure, List<Double>> results = new EnumMap<>(Measure.class);
 
     /// @param embedded whether it uses the embedded DCS; then only the part `quorum` injects faults
-    /// @param host where its members run
-    Contender(String title, Software software, Timings timings, boolean embedded, Host host) {
+    Contender(String title, Software software, Timings timings, boolean embedded) {
         this.title = title;
         this.software = software;
         this.timings = timings;
         this.embedded = embedded;
-        this.host = host;
     }
 
     String title() {
@@ -39,10 +35,6 @@ final class Contender {
 
     Timings timings() {
         return timings;
-    }
-
-    Host host() {
-        return host;
     }
 
     boolean isEmbedded() {

@@ -60,8 +60,8 @@ final class LonePrimary implements AutoCloseable {
         String device = folder.resolve("watchdog").toString();
         Host host =
                 watched
-                        ? contender.host().below(programs.watchedMachine().toString(), device)
-                        : contender.host();
+                        ? Host.LOOPBACK.below(programs.watchedMachine().toString(), device)
+                        : Host.LOOPBACK;
         // The default safety margin, reduced for a short lease.
         String watchdog =
                 "watchdog: {mode: required, device: %s, safety_margin: %d}\nlease_guard: off\n"

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -119,7 +118,6 @@ final class Outages implements AutoCloseable {
 
     private ClusterBuilder builder() {
         return new ClusterBuilder(folder, contender.software(), programs.postgres())
-                .hosts(Collections.nCopies(3, contender.host()))
                 .onBuild(started::add);
     }
 

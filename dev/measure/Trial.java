@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,7 +70,6 @@ final class Trial implements AutoCloseable {
         this.contender = contender;
         this.postgres = programs.postgres();
         this.screen = screen;
-        List<Host> hosts = Collections.nCopies(SIZE, contender.host());
         server =
                 contender.isEmbedded()
                         ? Optional.empty()
@@ -82,7 +80,7 @@ final class Trial implements AutoCloseable {
                                         Host.LOOPBACK));
         ClusterBuilder builder =
                 new ClusterBuilder(folder, contender.software(), programs.postgres())
-                        .hosts(hosts)
+                        .members(SIZE)
                         .timings(contender.timings())
                         .parameters(parameters);
         server.ifPresent(builder::dcs);
