@@ -94,7 +94,7 @@ packed() { [ "$1" -nt "$(ls -t dist/target/tamada-*.tar.gz 2>/dev/null | head -n
 make_runtime() {
     "$JAVA_HOME/bin/jlink" --output "$1" --strip-debug --no-header-files --no-man-pages --compress zip-6 --add-modules \
         java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.httpserver,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs &&
-        "$1/bin/java" -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -Xshare:dump -Xlog:disable -Xlog:all=error:stderr
+        "$1/bin/java" -XX:+UseSerialGC -Xshare:dump -Xlog:disable -Xlog:all=error:stderr
 }
 
 # Sets `mirror` to the URL of the Debian mirror in this host's package sources.

@@ -67,7 +67,7 @@ launch() {
         -XX:AsyncDeflationInterval=10000 -XX:ServiceThreadCleanupInterval=10000"
     # shellcheck disable=SC2086 # TAMADA_JAVA_OPTS and `diagnostic` are lists
     become "$java_home/bin/java" \
-        -XX:+UseSerialGC "-Xmx$heap" -Xms4m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 \
+        -XX:+UseSerialGC "-Xmx$heap" -Xms4m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
         -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
         -Djdk.virtualThreadScheduler.parallelism=8 \
