@@ -17,6 +17,9 @@ import java.util.concurrent.TimeoutException;
 /// Makes a gRPC call with one request and one response, even on a streaming method.
 final class Unary {
 
+    /// The listeners only complete a future, so they can run on the connection's thread.
+    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withExecutor(Runnable::run);
+
     private Unary() {}
 
     sealed interface Result<A> {
@@ -33,8 +36,7 @@ final class Unary {
             throws InterruptedException {
         long nanos = by.remaining().toNanos();
         ClientCall<Q, A> call =
-                channel.newCall(
-                        method, CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));
+                channel.newCall(method, OPTIONS.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));
         boolean streams = !method.getType().clientSendsOneMessage();
         Future<A> answer =
                 streams ? firstResponse(call, request) : ClientCalls.futureUnaryCall(call, request);

@@ -314,16 +314,18 @@ public final class Configuration implements AutoCloseable {
         if (obstacle != null) {
             checkRestart(instance);
         }
-        if (!canTakeConfiguration(instance)) {
+        boolean separate = !instance.settings.configDir.equals(instance.data.root());
+        boolean pending = memory.files.pendingRestart().isPending();
+        if (!(separate || pending || gate.trials.isDue()) || !canTakeConfiguration(instance)) {
             return;
         }
         gate.trials.repeatIfDue();
-        if (!instance.settings.configDir.equals(instance.data.root())) {
+        if (separate) {
             // A new member gets its access rules from these copies, which must not undo a
             // revocation.
             Bootstrap.saveBackups(instance);
         }
-        if (memory.files.pendingRestart().isPending()) {
+        if (pending) {
             recheckPending(instance);
         }
     }

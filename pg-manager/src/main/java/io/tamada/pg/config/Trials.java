@@ -112,13 +112,17 @@ final class Trials implements AutoCloseable {
 
     /// Repeats a trial that has not passed entirely, at growing intervals.
     synchronized void repeatIfDue() {
-        if (worker == null
+        if (isDue()) {
+            repeat();
+        }
+    }
+
+    synchronized boolean isDue() {
+        return worker == null
                 && answer != null
                 && answer.question().trialStart()
                 && answer.repeat().hasPassed()
-                && !answer.verdicts().values().stream().allMatch(Verdict::isFinal)) {
-            repeat();
-        }
+                && !answer.verdicts().values().stream().allMatch(Verdict::isFinal);
     }
 
     /// Waits for the verdict of the last request.

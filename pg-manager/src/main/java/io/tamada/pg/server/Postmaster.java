@@ -268,8 +268,8 @@ public final class Postmaster {
             if (next == null) {
                 Files.deleteIfExists(recordFile);
             } else if (!next.equals(before)
-                    || (next.server().postmaster().isAlive()
-                            && !next.equals(ServerRecord.read(recordFile)))) {
+                    || (!next.equals(ServerRecord.read(recordFile))
+                            && next.server().postmaster().isAlive())) {
                 next.write(recordFile);
             }
             recordFailed = false;
