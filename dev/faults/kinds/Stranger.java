@@ -48,6 +48,7 @@ final class Stranger {
         return lab.builder(folder(lab))
                 .hosts(List.of(lab.host(host)))
                 .names("other")
+                .onBuild(built -> Runtime.getRuntime().addShutdownHook(new Thread(built::close)))
                 .settings("scope: other")
                 .settings(lab.tls(host));
     }
