@@ -203,7 +203,9 @@ class ConsoleTest {
             confirm("Remove");
             signIn(Account.OPERATOR.password());
             awaitMessage(leader.name() + " was removed");
-            awaitSummary("good", "2 of 2 members healthy");
+            // It is still a voter of the embedded DCS.
+            awaitSummary("warn", "2 of 2 members healthy");
+            assertThat(text("#notices")).contains("remove-store-server");
         } finally {
             Freezer.thaw(agent);
         }
