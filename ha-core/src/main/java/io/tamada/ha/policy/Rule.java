@@ -28,7 +28,7 @@ public enum Rule {
 
     DATA_BROKEN(
             Topic.DOES_THE_DATA_BELONG_TO_THIS_CLUSTER,
-            "the data directory is not empty, but pg_control cannot be read: reinitialize this member"),
+            "the data directory is not empty, but pg_control cannot be read: if this lasts, check the storage or reinitialize this member"),
     RELEASE_BROKEN_DATA("released the leader key: pg_control cannot be read"),
     STOP_DETACHED("stopping PostgreSQL, which cannot be managed: %s"),
     STOP_FOREIGN(
