@@ -70,11 +70,12 @@ class ManagedObjectsTest {
                 Map.of(
                         "slots",
                         Map.of("a", physical, "b", physical, "c", physical, "d", physical)));
+        // The alarm can precede the expiry of the last departed member's key.
         Eventually.await(
-                "the limit is named",
+                "only one slot has no room",
                 Cluster.TIMEOUT,
-                () -> alarms(primary).contains("max_replication_slots"));
-        assertThat(alarms(primary)).contains("replication_slots_differ", "[d]");
+                () -> alarms(primary).contains("[d]"));
+        assertThat(alarms(primary)).contains("replication_slots_differ", "max_replication_slots");
 
         cluster.configure(Collections.singletonMap("slots", null));
         Eventually.await(
