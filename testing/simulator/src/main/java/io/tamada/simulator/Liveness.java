@@ -2,6 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
@@ -130,6 +131,7 @@ final class Liveness {
         }
         if (leaseHolder() == null && judgement.view().failover() == null) {
             chooseBranch();
+            admitUnlistedMembers();
         }
         Machine leader = leader();
         if (leader != null) {
@@ -171,6 +173,22 @@ final class Liveness {
                                     && !setup.tagsOf(e.getKey()).noFailover())
                     .max(Comparator.comparingLong(e -> e.getValue().position()))
                     .ifPresent(best -> operators.failover(best.getKey()));
+        }
+    }
+
+    /// Only members in the failsafe list take over. If none of them has usable data, the operator
+    /// turns failsafe mode off.
+    private void admitUnlistedMembers() {
+        ClusterView view = judgement.view();
+        FailsafeList list = view.failsafe().value();
+        if (Judgement.settings(view).failsafe() != FailsafeMode.OFF
+                && !list.isEmpty()
+                && world.machines().stream()
+                        .filter(m -> list.includes(m.member()))
+                        .allMatch(m ->
+                                m.postgres().disk() instanceof DataDirectory data
+                                        && !data.isConsistent())) {
+            operators.configure("failsafe_mode", false);
         }
     }
 

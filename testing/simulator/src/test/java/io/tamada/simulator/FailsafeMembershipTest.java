@@ -15,6 +15,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.fault.Fault.Direction;
+import io.tamada.simulator.world.Damage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -268,5 +269,24 @@ class FailsafeMembershipTest {
         assertThat(s.leaseHolder()).isNull();
         assertThat(s.decisions("b", Rule.NOT_THE_HEALTHIEST).getLast().step().says())
                 .contains("c has equally tolerable WAL position and priority 2");
+    }
+
+    @Test
+    void anUnlistedMemberReplacesUnusableDataOnlyWhenTheOperatorTurnsFailsafeOff() {
+        Scenario s = cluster(Variant.PRODUCTION, true, "a", "b");
+        dropFromList(s, "b");
+        s.awaitSamePosition("a", "b");
+        s.happens(new Fault.PowerOff("a"));
+        Damage.halfRewind(s.data("a"));
+        s.heal();
+        s.passTtls(5);
+
+        assertThat(s.leaseHolder()).isNull();
+        assertThat(s.decisions("b", Rule.NOT_IN_FAILSAFE)).isNotEmpty();
+        assertThat(s.alarm("b")).contains("leader");
+
+        assertThat(s.recovers()).isTrue();
+        assertThat(s.primary()).isEqualTo("b");
+        assertThat(s.broken()).isEmpty();
     }
 }

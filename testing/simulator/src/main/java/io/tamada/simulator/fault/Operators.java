@@ -130,7 +130,7 @@ public final class Operators {
         patch(change);
     }
 
-    void configure(String setting, Object value) {
+    public void configure(String setting, Object value) {
         ConfigDocument config = config();
         if (config != null) {
             before.putIfAbsent(setting, config.at(setting));
