@@ -50,7 +50,8 @@ class PrometheusTest {
         Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(old));
         awaitValue("patroni_primary{name='" + next.name() + "'}", "1");
         awaitValue("max(patroni_postgres_timeline)", "2");
-        awaitAlerts("ClusterDegraded", "MemberDown");
+        // The lost host was also a voter of the embedded DCS.
+        awaitAlerts("ClusterDegraded", "MemberDown", "FailoverAtRisk");
         awaitPanels();
 
         old.start();
