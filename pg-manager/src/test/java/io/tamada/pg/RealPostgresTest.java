@@ -160,7 +160,8 @@ class RealPostgresTest extends ServerFixture {
                 Command.of(
                         instance.binaries.path("pg_ctl"), "promote", "-D", two.data().toString());
         assertThat(instance.runner.run(promote, TestServer.PATIENCE).succeeded()).isTrue();
-        two.awaitTrue("the promotion", () -> two.sql("SELECT pg_is_in_recovery()").equals("f"));
+        TestServer.awaitTrue(
+                "the promotion", () -> two.sql("SELECT pg_is_in_recovery()").equals("f"));
 
         assertThat(two.manager.divergenceFrom(one.upstream(), two.soon()))
                 .isInstanceOf(Divergence.Undecided.class);
