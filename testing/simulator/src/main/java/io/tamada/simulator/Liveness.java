@@ -185,9 +185,10 @@ final class Liveness {
                 && !list.isEmpty()
                 && world.machines().stream()
                         .filter(m -> list.includes(m.member()))
-                        .allMatch(m ->
-                                m.postgres().disk() instanceof DataDirectory data
-                                        && !data.isConsistent())) {
+                        .allMatch(m -> {
+                            DataDirectory data = m.postgres().disk();
+                            return data != null && !data.isConsistent();
+                        })) {
             operators.configure("failsafe_mode", false);
         }
     }
