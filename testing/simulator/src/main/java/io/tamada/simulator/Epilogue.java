@@ -314,7 +314,7 @@ final class Epilogue {
         }
     }
 
-    private static boolean isHalfRepaired(Machine machine) {
+    static boolean isHalfRepaired(Machine machine) {
         DataDirectory data = machine.postgres().disk();
         return data != null && !data.isConsistent();
     }

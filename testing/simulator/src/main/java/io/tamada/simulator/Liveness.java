@@ -185,10 +185,7 @@ final class Liveness {
                 && !list.isEmpty()
                 && world.machines().stream()
                         .filter(m -> list.includes(m.member()))
-                        .allMatch(m -> {
-                            DataDirectory data = m.postgres().disk();
-                            return data != null && !data.isConsistent();
-                        })) {
+                        .allMatch(Epilogue::isHalfRepaired)) {
             operators.configure("failsafe_mode", false);
         }
     }
