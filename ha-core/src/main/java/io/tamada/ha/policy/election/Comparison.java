@@ -78,7 +78,8 @@ final class Comparison {
 
     /// Returns why this member is not the best of these; null if it is.
     @Nullable String objection(Collection<Peer> peers) {
-        int votes = !quorum || state.includes(d.me()) ? 0 : -1;
+        int required = state.quorum() + (state.includes(d.me()) ? 0 : 1);
+        int votes = 0;
         boolean someoneAhead = false;
         String first = null;
         for (Peer peer : peers) {
@@ -95,10 +96,10 @@ final class Comparison {
             return first;
         }
         boolean ledLast = state.isLeader(d.me()) && !anotherLedLast();
-        if (!quorum || votes >= state.quorum() || (!someoneAhead && ledLast)) {
+        if (!quorum || votes >= required || (!someoneAhead && ledLast)) {
             return null;
         }
-        return "only " + Math.max(votes, 0) + " of " + state.quorum() + " required voters confirm";
+        return "only " + votes + " of " + required + " required voters confirm";
     }
 
     /// Whether another member was the leader before it could rewrite `/sync`, which still names
