@@ -35,6 +35,7 @@ import io.tamada.pg.config.ServerSettings;
 import io.tamada.pg.config.SynchronousNames;
 import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.MissingWalDetector;
+import io.tamada.pg.health.PositionProbe;
 import io.tamada.pg.health.ServerReadBack;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.health.StandbyWatch;
@@ -101,6 +102,7 @@ public final class PostgresManager implements PostgresControl {
     private final StorageProbe storage;
     private final MissingWalDetector walDetector;
     private final ServerStateProbe look;
+    private final PositionProbe positions = new PositionProbe();
     private final HealthWatch health;
     private final ServerReadBack readBack;
     private final PublishedAddress address = new PublishedAddress();
@@ -376,6 +378,12 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public DataFacts dataFacts() {
         return dataFacts;
+    }
+
+    @Override
+    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+            throws InterruptedException {
+        return positions.recheck(instance, seen, by);
     }
 
     @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.OrderResult;
@@ -15,9 +17,11 @@ import io.tamada.ha.port.PostgresTask.Stop.Reason;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What the engine relies on, whatever stands behind the port.
@@ -39,6 +43,9 @@ abstract class PostgresContract {
 
         /// A client commits on a primary.
         void write(String name);
+
+        /// Creates the slot that a standby streams from.
+        void createSlot(String upstream, String standby);
 
         /// The server's process dies.
         void crash(String name);
@@ -99,6 +106,44 @@ abstract class PostgresContract {
         assertThat(apply("b", new PostgresOrder.Follow(world().upstream("a"), false)))
                 .isEqualTo(OrderResult.DONE);
         await("b", s -> s instanceof LocalPostgres.Standby b && b.isStreaming());
+    }
+
+    @Test
+    void aRecheckShowsNewWalButNoPositionOfAnotherRoleOrTimeline() throws InterruptedException {
+        bootstrap("a", "b");
+        var seen = (LocalPostgres.Standby) look("b");
+        world().write("a");
+        Lsn written = ((LocalPostgres.Primary) look("a")).position();
+        Eventually.await(
+                "the new WAL",
+                () ->
+                        recheck("b", seen) instanceof LocalPostgres.Standby now
+                                && !now.position().isBefore(written));
+
+        succeed("a", new PostgresTask.Stop(Mode.FAST, true, null, Reason.SWITCHOVER));
+        world().createSlot("b", "a");
+        succeed("a", new PostgresTask.StartStandby(world().upstream("b"), false, PATIENCE));
+        await("a", LocalPostgres.Standby.class::isInstance);
+        var follower = (LocalPostgres.Standby) look("a");
+        assertThat(recheck("a", follower)).isNotNull();
+        succeed("b", new PostgresTask.Promote(Leases.held(), PATIENCE));
+        assertThat(recheck("b", seen)).isNull();
+        await(
+                "a",
+                s ->
+                        s instanceof LocalPostgres.Standby b
+                                && b.position().isAfter(follower.position())
+                                && Timeline.of(2).equals(b.timeline()));
+        assertThat(recheck("a", follower)).isNull();
+
+        var last = (LocalPostgres.Standby) look("a");
+        succeed("a", new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
+        assertThat(recheck("a", last)).isNull();
+    }
+
+    private LocalPostgres.@Nullable Standby recheck(String name, LocalPostgres.Standby seen)
+            throws InterruptedException {
+        return world().member(name).recheck(seen, world().soon());
     }
 
     @Test

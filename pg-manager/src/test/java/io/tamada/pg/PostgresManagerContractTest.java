@@ -49,9 +49,15 @@ class PostgresManagerContractTest extends PostgresContract implements PostgresCo
                 && primary != null
                 && primary.postmasterPid() > 0
                 && !servers.containsKey("b")) {
-            primary.sql("SELECT pg_create_physical_replication_slot('b', true)");
+            createSlot("a", "b");
         }
         return server(name).manager;
+    }
+
+    @Override
+    public void createSlot(String upstream, String standby) {
+        server(upstream)
+                .sql("SELECT pg_create_physical_replication_slot('%s', true)".formatted(standby));
     }
 
     @Override

@@ -57,6 +57,8 @@ public final class FakeNode implements HaNode {
     /// What another look would find; null for nothing new.
     volatile @Nullable HaStatus unseen;
 
+    volatile Runnable whileProbing = () -> {};
+
     volatile Function<OperatorRequest, CompletionStage<OperatorRequest.Outcome>> engine =
             _ -> CompletableFuture.completedFuture(new OperatorRequest.Outcome.Done());
     volatile FailsafeReply failsafeReply = new FailsafeReply.Off();
@@ -87,6 +89,7 @@ public final class FakeNode implements HaNode {
 
     @Override
     public HaStatus freshStatus(Duration atMost) {
+        whileProbing.run();
         HaStatus found = unseen;
         if (found != null) {
             status = found;

@@ -44,6 +44,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +160,32 @@ class RestServerTest {
         Answer answer = RawHttp.get(address, path);
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.header("Tamada-Lsn")).isEqualTo(position);
+    }
+
+    @Test
+    void aStandbyThatIsTooBusyToProbeReportsNoPosition() throws Exception {
+        node.status = standbyAt(100);
+        Semaphore waiting = new Semaphore(0);
+        CompletableFuture<Void> probed = new CompletableFuture<>();
+        node.whileProbing =
+                () -> {
+                    waiting.release();
+                    probed.join();
+                };
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                for (int i = 0; i < 200; i++) {
+                    var _ = clients.submit(() -> RawHttp.get(address, "/patroni"));
+                    waiting.acquire();
+                }
+                Answer busy = RawHttp.get(address, "/patroni");
+                assertThat(busy.status()).isEqualTo(200);
+                assertThat(busy.body()).contains("replica").doesNotContain("xlog");
+            } finally {
+                probed.complete(null);
+            }
+        }
+        assertThat(RawHttp.get(address, "/patroni").body()).contains("xlog");
     }
 
     private HaStatus standbyAt(long position) {

@@ -41,6 +41,12 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
+    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+            throws InterruptedException {
+        return server.get().recheck(seen, by);
+    }
+
+    @Override
     public @Nullable StorageFault storageFault() {
         return server.get().storageFault();
     }

@@ -322,10 +322,11 @@ public final class Engine {
         return statusPublisher.status();
     }
 
-    /// Returns the snapshot of an HA cycle that started after this call, or the last snapshot after
-    /// `atMost`.
+    /// See [io.tamada.ha.HaNode#freshStatus].
     public HaStatus freshStatus(Duration atMost) throws InterruptedException {
-        return statusPublisher.fresh(atMost, () -> context.mailbox().post(WakeReason.REQUEST));
+        return statusPublisher.refresh(atMost, () -> context.mailbox().post(WakeReason.REQUEST))
+                ? status()
+                : RecheckedStatus.of(status(), context);
     }
 
     /// Returns a snapshot with every change that the DCS has reported, or the last snapshot after
@@ -333,9 +334,12 @@ public final class Engine {
     public HaStatus clusterStatus(Duration atMost) throws InterruptedException {
         HaStatus last = status();
         Long changed = membersChangedNanos;
-        return changed != null && changed - last.viewAtNanos() >= 0 && last.storeReachable()
-                ? statusPublisher.fresh(atMost, () -> context.mailbox().post(WakeReason.HEARTBEAT))
-                : last;
+        if (changed != null && changed - last.viewAtNanos() >= 0 && last.storeReachable()) {
+            var _ =
+                    statusPublisher.refresh(
+                            atMost, () -> context.mailbox().post(WakeReason.HEARTBEAT));
+        }
+        return status();
     }
 
     public CompletionStage<OperatorRequest.Outcome> request(OperatorRequest request) {

@@ -139,11 +139,13 @@ final class StatusPublisher {
 
     /// Waits for the snapshot of an HA cycle that has not started yet.
     ///
-    /// Returns immediately if the WAL position is final, because it cannot change. Callers that
-    /// exceed the [rate limit][RefreshRateLimiter] wait slightly longer.
-    HaStatus fresh(Duration atMost, Runnable wake) throws InterruptedException {
+    /// Does not wait during a leader race, whose cycles wait for the other members in turn. Callers
+    /// that exceed the [rate limit][RefreshRateLimiter] wait slightly longer.
+    ///
+    /// @return whether [#status] is now that snapshot or a later one
+    boolean refresh(Duration atMost, Runnable wake) throws InterruptedException {
         if (status.generation() != null) {
-            return status;
+            return false;
         }
         Mailbox signal = context.mailboxes().get();
         waiting.add(signal);
@@ -156,10 +158,10 @@ final class StatusPublisher {
                 wake.run();
             }
             awaitCycle(wanted, signal, until);
+            return cyclePublished >= wanted;
         } finally {
             waiting.remove(signal);
         }
-        return status;
     }
 
     private void awaitCycle(long wanted, Mailbox signal, long until) throws InterruptedException {

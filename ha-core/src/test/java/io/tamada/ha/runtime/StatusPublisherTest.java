@@ -50,7 +50,7 @@ class StatusPublisherTest {
     private void askOften() throws InterruptedException {
         for (int i = 0; i < 1000; i++) {
             var _ =
-                    statusPublisher.fresh(
+                    statusPublisher.refresh(
                             Duration.ZERO,
                             () -> {
                                 looks++;

@@ -76,7 +76,7 @@ public enum HealthCheck {
                         : operation;
         return tagged.query(
                         ReadEndpoints.FRESH,
-                        "Probes PostgreSQL first, so that `Tamada-Lsn` is current. Waits up to 0.5 s.")
+                        "Probes PostgreSQL first, so that `Tamada-Lsn` is current. Waits up to 1.5 s.")
                 .answers(
                         200,
                         "The check passed. The body is the status document, and the `Tamada-Lsn` header has the WAL position.")

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -120,27 +121,35 @@ public final class ReadEndpoints {
     Response health(HealthCheck check, Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.isAsked(FRESH) || HealthCodes.isBehindMinLsn(request.query(), status)) {
-            status = probe();
+            status = probe().orElse(status);
         }
         long now = node.time().nanos();
         return rendered(status, now).with(HealthCodes.code(check, request.query(), status, now));
     }
 
-    /// Patroni members query a standby's position in the leader race and expect it to be current.
+    /// The leader race takes a standby's position as a vote, so it is either current or left out.
+    /// Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.isAsked(FRESH) || status.postgres() instanceof LocalPostgres.Standby) {
-            status = probe();
+            Optional<HaStatus> current = probe();
+            if (current.isEmpty() && status.postgres() instanceof LocalPostgres.Standby) {
+                var document = document(status, node.time().nanos());
+                document.remove("xlog");
+                return Response.json(HealthCodes.YES, document);
+            }
+            status = current.orElse(status);
         }
         return rendered(status, node.time().nanos()).with(HealthCodes.YES);
     }
 
-    private HaStatus probe() throws InterruptedException {
+    /// Returns nothing if too many requests wait.
+    private Optional<HaStatus> probe() throws InterruptedException {
         if (!waiters.tryAcquire()) {
-            return node.status();
+            return Optional.empty();
         }
         try {
-            return node.freshStatus(FRESH_WAIT);
+            return Optional.of(node.freshStatus(FRESH_WAIT));
         } finally {
             waiters.release();
         }

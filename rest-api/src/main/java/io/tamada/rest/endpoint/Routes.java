@@ -124,8 +124,10 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Returns the member's status. The status code is always 200.")
                         .query(
                                 "fresh",
-                                "Probes PostgreSQL first; a standby always does. Waits up to 0.5 s.")
-                        .answers(200, "The status document."),
+                                "Probes PostgreSQL first; a standby always does. Waits up to 1.5 s.")
+                        .answers(
+                                200,
+                                "The status document; without `xlog` if a standby's current position is unknown."),
                 reads::status);
         open(
                 "/liveness",

@@ -22,6 +22,7 @@ import io.tamada.pg.health.FailedConnection;
 import io.tamada.simulator.baton.Reply;
 import io.tamada.simulator.world.PostgresServer.Phase;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -316,5 +317,21 @@ public final class PostgresPort implements PostgresControl {
     @Override
     public boolean commitsWait() {
         return server.commitsWait();
+    }
+
+    @Override
+    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+            throws InterruptedException {
+        if (server.isHung()) {
+            Reply.pause(world.scheduler(), by.remaining().toNanos());
+            return null;
+        }
+        return server.phase() != Phase.DOWN
+                        && !isLockedOut()
+                        && Looks.of(server, Duration.ZERO, stopped())
+                                instanceof LocalPostgres.Standby now
+                        && Objects.equals(now.timeline(), seen.timeline())
+                ? now
+                : null;
     }
 }

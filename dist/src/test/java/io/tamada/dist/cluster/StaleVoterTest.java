@@ -1,0 +1,76 @@
+package io.tamada.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.harness.Cluster;
+import io.tamada.harness.Dcs;
+import io.tamada.harness.Member;
+import io.tamada.testkit.Eventually;
+import io.tamada.testkit.Freezer;
+import io.tamada.testkit.TcpProxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// In quorum mode, the only standby with a commit has not finished an HA cycle since.
+@Tag("integration")
+@Tag("full")
+class StaleVoterTest {
+
+    @TempDir private Path folder;
+    @RegisterExtension private final Clusters clusters = new Clusters();
+
+    @Test
+    void aVoterThatWaitsForTheDcsKeepsAStandbyWithoutTheCommitFromWinning() throws Exception {
+        int etcd = clusters.etcd(folder).port();
+        Cluster cluster =
+                clusters.in(folder)
+                        .dcs(Dcs.etcd(etcd))
+                        .dynamic("{synchronous_mode: quorum, failsafe_mode: true}")
+                        .build();
+        Member primary = cluster.member("pg1");
+        Member voter = cluster.member("pg2");
+        Member behind = cluster.member("pg3");
+        TcpProxy toDcs = clusters.closing(new TcpProxy(etcd));
+        voter.edit("etcd3: {host: '127.0.0.1:%d', use_proxies: true}".formatted(toDcs.port()));
+        primary.start();
+        cluster.awaitPrimary();
+        voter.start();
+        behind.start();
+        cluster.awaitHealthy();
+        Eventually.await(
+                "two voters", Cluster.TIMEOUT, () -> cluster.synchronousStandbys().size() == 2);
+        String pid =
+                primary.query("SELECT pid FROM pg_stat_replication WHERE application_name = 'pg3'");
+
+        ProcessHandle agent = voter.agent().orElseThrow();
+        Freezer.freeze(agent);
+        try {
+            toDcs.slow(Duration.ofMinutes(10));
+            primary.query("CREATE TABLE t (i int)");
+            Eventually.await("the table", () -> behind.query("SELECT count(*) FROM t").equals("0"));
+            Freezer.freeze(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+            primary.query("INSERT INTO t VALUES (1)");
+            primary.killHost();
+            Eventually.await(
+                    "the race", Cluster.TIMEOUT, () -> behind.log().contains("required voters"));
+        } finally {
+            Freezer.thaw(agent);
+        }
+        Eventually.await(
+                "the voter's answer",
+                Cluster.TIMEOUT,
+                () -> behind.isPrimary() || behind.log().contains("position of pg2 is ahead"));
+        toDcs.slow(Duration.ZERO);
+        toDcs.cut();
+
+        assertThat(
+                        cluster.awaitPrimaryAmong(List.of(voter, behind))
+                                .query("SELECT count(*) FROM t"))
+                .isEqualTo("1");
+    }
+}

@@ -1,0 +1,61 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.LocalPostgres.Standby;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.Timeline;
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.server.PostgresInstance;
+import io.tamada.pg.timeline.HistoryFiles;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a standby's WAL positions between two probes of the HA loop. Thread-safe.
+public final class PositionProbe {
+
+    private final SqlProbe probe = new SqlProbe();
+
+    /// The HA loop uses the same session, and must not queue behind many requests.
+    private final Semaphore turn = new Semaphore(1, true);
+
+    /// See [io.tamada.ha.port.PostgresControl#recheck].
+    public @Nullable Standby recheck(PostgresInstance instance, Standby seen, Deadline by)
+            throws InterruptedException {
+        if (!turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+            return null;
+        }
+        try {
+            return probe.ask(instance.sql, by.remaining())
+                                    instanceof SqlProbe.Result.Answered(var facts)
+                            && facts.standby()
+                            && facts.startedAt().equals(seen.server().postmasterStart())
+                    ? advanced(instance, seen, facts)
+                    : null;
+        } finally {
+            turn.release();
+        }
+    }
+
+    private static @Nullable Standby advanced(
+            PostgresInstance instance, Standby seen, SqlProbe.Facts facts) {
+        boolean moved = !Lsn.max(facts.received(), facts.replayed()).equals(seen.position());
+        if (moved && mayHaveLeft(instance, seen.timeline())) {
+            return null;
+        }
+        return new Standby(
+                seen.server(),
+                facts.received(),
+                facts.replayed(),
+                facts.replayedAt(),
+                facts.replayPaused(),
+                seen.replicationState(),
+                seen.upstream(),
+                seen.sourceEnd());
+    }
+
+    /// A standby fetches the history file of a timeline before its WAL.
+    private static boolean mayHaveLeft(PostgresInstance instance, @Nullable Timeline timeline) {
+        return timeline == null
+                || new HistoryFiles(instance.data).newest(timeline.value()) > timeline.value();
+    }
+}
