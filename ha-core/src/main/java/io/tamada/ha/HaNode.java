@@ -23,8 +23,8 @@ public interface HaNode {
 
     /// Returns the snapshot of an HA cycle that started after this call, for a peer that compares
     /// WAL positions. Wakes the engine and waits up to `atMost`, then falls back to the last
-    /// snapshot. A standby's positions are then read from PostgreSQL, within another second; if
-    /// that fails, the snapshot shows an unresponsive server.
+    /// snapshot. Its positions are then read from PostgreSQL, within another second; if that fails,
+    /// a standby is shown as unresponsive.
     HaStatus freshStatus(Duration atMost) throws InterruptedException;
 
     /// Returns a status whose view of the cluster includes every change that the DCS has reported

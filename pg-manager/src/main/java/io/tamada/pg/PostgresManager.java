@@ -381,7 +381,7 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+    public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         return positions.recheck(instance, seen, by);
     }

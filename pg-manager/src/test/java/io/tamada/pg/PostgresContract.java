@@ -19,6 +19,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Eventually;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +113,11 @@ abstract class PostgresContract {
     void aRecheckShowsNewWalButNoPositionOfAnotherRoleOrTimeline() throws InterruptedException {
         bootstrap("a", "b");
         var seen = (LocalPostgres.Standby) look("b");
+        var primary = (LocalPostgres.Primary) look("a");
         world().write("a");
-        Lsn written = ((LocalPostgres.Primary) look("a")).position();
+        Lsn written =
+                ((LocalPostgres.Primary) Objects.requireNonNull(recheck("a", primary))).position();
+        assertThat(written).isGreaterThan(primary.position());
         Eventually.await(
                 "the new WAL",
                 () ->
@@ -141,7 +145,7 @@ abstract class PostgresContract {
         assertThat(recheck("a", last)).isNull();
     }
 
-    private LocalPostgres.@Nullable Standby recheck(String name, LocalPostgres.Standby seen)
+    private @Nullable LocalPostgres recheck(String name, LocalPostgres seen)
             throws InterruptedException {
         return world().member(name).recheck(seen, world().soon());
     }

@@ -27,12 +27,12 @@ public interface PostgresControl extends AutoCloseable {
     /// Probes the server. This costs one short query if the server is running.
     LocalPostgres look(Deadline by) throws InterruptedException;
 
-    /// Returns the standby of an earlier [#look] with its current WAL positions. May be called from
-    /// any thread at any time. Without it, a member whose HA loop is blocked reports old positions,
-    /// and a failover in quorum mode can lose commits.
+    /// Returns the running server of an earlier [#look] with its current WAL positions. May be
+    /// called from any thread at any time. Without it, a member whose HA loop is blocked reports
+    /// old positions, and a failover in quorum mode can lose commits.
     ///
-    /// @return null if the server does not respond, or may no longer be a standby on that timeline
-    default LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+    /// @return null if the server does not respond, or its role or timeline may have changed
+    default @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         return seen;
     }

@@ -41,7 +41,7 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+    public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         return server.get().recheck(seen, by);
     }

@@ -6,11 +6,11 @@ import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a standby's WAL position up to date without the HA loop.
+/// Brings the WAL position of a snapshot up to date without the HA loop.
 ///
-/// The position is a vote in the leader race. PostgreSQL keeps acknowledging commits while the loop
-/// waits for the DCS or the agent is frozen, so an earlier position could elect a member that lacks
-/// them.
+/// PostgreSQL keeps acknowledging commits while the loop waits for the DCS or the agent is frozen.
+/// A standby's position is a vote in the leader race, so an old one could elect a member that lacks
+/// those commits. Clients use a primary's position to read their own writes.
 final class RecheckedStatus {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -22,16 +22,22 @@ final class RecheckedStatus {
     private RecheckedStatus() {}
 
     static HaStatus of(HaStatus last, EngineContext context) throws InterruptedException {
+        Deadline by = Deadline.after(context.time(), TIMEOUT);
+        if (last.postgres() instanceof LocalPostgres.Primary seen) {
+            // Without a response it stays a primary, which keeps the others from taking over.
+            LocalPostgres now = context.postgres().recheck(seen, by);
+            return now == null ? last : with(last, now, null);
+        }
+        if (last.postgres() instanceof LocalPostgres.Standby seen && !seen.isReplayingOwn()) {
+            return context.postgres().recheck(seen, by) instanceof LocalPostgres.Standby now
+                    ? with(
+                            last,
+                            now,
+                            now.position().equals(seen.position()) ? last.generation() : null)
+                    : with(last, NO_POSITION, null);
+        }
         // No other state counts as a vote.
-        if (!(last.postgres() instanceof LocalPostgres.Standby seen) || seen.isReplayingOwn()) {
-            return last;
-        }
-        LocalPostgres.Standby now =
-                context.postgres().recheck(seen, Deadline.after(context.time(), TIMEOUT));
-        if (now == null) {
-            return with(last, NO_POSITION, null);
-        }
-        return with(last, now, now.position().equals(seen.position()) ? last.generation() : null);
+        return last;
     }
 
     private static HaStatus with(HaStatus s, LocalPostgres postgres, @Nullable String generation) {

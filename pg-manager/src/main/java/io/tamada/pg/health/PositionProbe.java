@@ -1,5 +1,7 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.LocalPostgres.Primary;
 import io.tamada.ha.model.LocalPostgres.Standby;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -10,7 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a standby's WAL positions between two probes of the HA loop. Thread-safe.
+/// Reads the server's WAL positions between two probes of the HA loop. Thread-safe.
 public final class PositionProbe {
 
     private final SqlProbe probe = new SqlProbe();
@@ -19,7 +21,8 @@ public final class PositionProbe {
     private final Semaphore turn = new Semaphore(1, true);
 
     /// See [io.tamada.ha.port.PostgresControl#recheck].
-    public @Nullable Standby recheck(PostgresInstance instance, Standby seen, Deadline by)
+    public @Nullable LocalPostgres recheck(
+            PostgresInstance instance, LocalPostgres seen, Deadline by)
             throws InterruptedException {
         if (!turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return null;
@@ -27,8 +30,8 @@ public final class PositionProbe {
         try {
             return probe.ask(instance.sql, by.remaining())
                                     instanceof SqlProbe.Result.Answered(var facts)
-                            && facts.standby()
-                            && facts.startedAt().equals(seen.server().postmasterStart())
+                            && seen.running() instanceof LocalPostgres.Server server
+                            && facts.startedAt().equals(server.postmasterStart())
                     ? advanced(instance, seen, facts)
                     : null;
         } finally {
@@ -36,7 +39,21 @@ public final class PositionProbe {
         }
     }
 
-    private static @Nullable Standby advanced(
+    private static @Nullable LocalPostgres advanced(
+            PostgresInstance instance, LocalPostgres seen, SqlProbe.Facts facts) {
+        if (seen instanceof Primary p && facts.position() instanceof Lsn position) {
+            return new Primary(
+                    p.server(),
+                    position,
+                    p.synchronousStandbyNames(),
+                    p.synchronousCommit(),
+                    p.history(),
+                    p.checkpointed());
+        }
+        return seen instanceof Standby s && facts.standby() ? standby(instance, s, facts) : null;
+    }
+
+    private static @Nullable Standby standby(
             PostgresInstance instance, Standby seen, SqlProbe.Facts facts) {
         boolean moved = !Lsn.max(facts.received(), facts.replayed()).equals(seen.position());
         if (moved && mayHaveLeft(instance, seen.timeline())) {

@@ -320,16 +320,15 @@ public final class PostgresPort implements PostgresControl {
     }
 
     @Override
-    public LocalPostgres.@Nullable Standby recheck(LocalPostgres.Standby seen, Deadline by)
+    public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         if (server.isHung()) {
             Reply.pause(world.scheduler(), by.remaining().toNanos());
             return null;
         }
-        return server.phase() != Phase.DOWN
-                        && !isLockedOut()
-                        && Looks.of(server, Duration.ZERO, stopped())
-                                instanceof LocalPostgres.Standby now
+        LocalPostgres now = Looks.of(server, Duration.ZERO, stopped());
+        return !isLockedOut()
+                        && now.getClass().equals(seen.getClass())
                         && Objects.equals(now.timeline(), seen.timeline())
                 ? now
                 : null;

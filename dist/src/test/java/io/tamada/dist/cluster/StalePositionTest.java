@@ -2,9 +2,11 @@ package io.tamada.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
+import io.tamada.harness.Timings;
 import io.tamada.testkit.Eventually;
 import io.tamada.testkit.Freezer;
 import io.tamada.testkit.TcpProxy;
@@ -16,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// In quorum mode, the only standby with a commit has not finished an HA cycle since.
+/// A member has not finished an HA cycle since its server acknowledged a commit.
 @Tag("integration")
 @Tag("full")
-class StaleVoterTest {
+class StalePositionTest {
 
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
@@ -72,5 +74,29 @@ class StaleVoterTest {
                         cluster.awaitPrimaryAmong(List.of(voter, behind))
                                 .query("SELECT count(*) FROM t"))
                 .isEqualTo("1");
+    }
+
+    @Test
+    void aPrimaryThatWaitsForTheDcsReportsItsCurrentPosition() throws Exception {
+        TcpProxy toDcs = clusters.closing(new TcpProxy(clusters.etcd(folder).port()));
+        Member primary =
+                clusters.in(folder)
+                        .members(1)
+                        .dcs(Dcs.etcd(toDcs.port()))
+                        .settings("etcd3: {use_proxies: true}")
+                        .timings(new Timings(120, 10, 30))
+                        .start()
+                        .awaitPrimary();
+        Eventually.await("the role is published", () -> primary.rest().status("/primary") == 200);
+        toDcs.slow(Duration.ofMinutes(10));
+        primary.query("CREATE TABLE t ()");
+        Lsn written = Lsn.parse(primary.query("SELECT pg_current_wal_flush_lsn()"));
+
+        var response = primary.rest().get("/primary?fresh");
+        toDcs.slow(Duration.ZERO);
+        toDcs.cut();
+
+        assertThat(Lsn.parse(response.headers().firstValue("Tamada-Lsn").orElseThrow()))
+                .isGreaterThanOrEqualTo(written);
     }
 }
