@@ -24,13 +24,13 @@ public final class PositionProbe {
     public @Nullable LocalPostgres recheck(
             PostgresInstance instance, LocalPostgres seen, Deadline by)
             throws InterruptedException {
-        if (!turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+        LocalPostgres.Server server = seen.running();
+        if (server == null || !turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return null;
         }
         try {
             return probe.ask(instance.sql, by.remaining())
                                     instanceof SqlProbe.Result.Answered(var facts)
-                            && seen.running() instanceof LocalPostgres.Server server
                             && facts.startedAt().equals(server.postmasterStart())
                     ? advanced(instance, seen, facts)
                     : null;
@@ -41,7 +41,8 @@ public final class PositionProbe {
 
     private static @Nullable LocalPostgres advanced(
             PostgresInstance instance, LocalPostgres seen, SqlProbe.Facts facts) {
-        if (seen instanceof Primary p && facts.position() instanceof Lsn position) {
+        Lsn position = facts.position();
+        if (seen instanceof Primary p && position != null) {
             return new Primary(
                     p.server(),
                     position,
