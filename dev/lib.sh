@@ -121,7 +121,7 @@ require_newer_postgresql() {
 
 # Sets `releases` to the commits that count as releases, and exports where dev/releases builds them.
 find_releases() {
-    releases=(dacf4e4 b232ac71 3d4569e0)
+    releases=(dacf4e4 b232ac71 3d4569e0 a60fa198)
     [ "$(id -u)" != 0 ] || : "${TAMADA_RELEASES:=/var/cache/tamada/releases}"
     export TAMADA_RELEASES=${TAMADA_RELEASES:-$HOME/.cache/tamada/releases}
 }

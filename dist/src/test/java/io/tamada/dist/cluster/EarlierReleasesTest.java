@@ -38,9 +38,11 @@ class EarlierReleasesTest {
         "dacf4e4, raft",
         "b232ac71, raft",
         "3d4569e0, raft",
+        "a60fa198, raft",
         "dacf4e4, etcd",
         "b232ac71, etcd",
-        "3d4569e0, etcd"
+        "3d4569e0, etcd",
+        "a60fa198, etcd"
     })
     void membersAreUpgradedOneByOne(String commit, String dcs) throws Exception {
         Software old = Programs.release(commit);
