@@ -41,7 +41,7 @@ final class DynamicSettings {
                     dynamic(
                                     "maximum_lag_on_failover",
                                     bytes(0),
-                                    "Maximum lag of a failover candidate, measured from the leader's last published WAL position. Data loss can exceed this value.")
+                                    "Maximum lag of a failover candidate, measured from the leader's last published WAL position. WAL that synchronous standbys have not confirmed does not count. Data loss can exceed this value.")
                             .or("1048576"),
                     dynamic(
                                     "maximum_lag_on_syncnode",
@@ -119,7 +119,7 @@ final class DynamicSettings {
                     dynamic(
                                     "check_timeline",
                                     FLAG,
-                                    "Excludes failover candidates whose timeline is unknown. Candidates on an older timeline are always excluded.")
+                                    "Excludes failover candidates that are not on the latest timeline. The cluster then has no leader if a new primary is lost before a standby has followed it.")
                             .or("false"),
                     dynamic(
                                     "pause",

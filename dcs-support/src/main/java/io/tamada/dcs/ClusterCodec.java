@@ -45,7 +45,7 @@ public final class ClusterCodec {
     private static Map<String, Object> status(ClusterStatus status) {
         Map<String, Object> out = new LinkedHashMap<>();
         out.put("optime", status.optime().value());
-        Map<String, Lsn> positions = Sites.withCurrent(status, null).slots();
+        Map<String, Lsn> positions = status.slotPositions();
         if (!positions.isEmpty()) {
             Map<String, Object> slots = new LinkedHashMap<>();
             positions.forEach((name, position) -> slots.put(name, position.value()));
@@ -57,6 +57,10 @@ public final class ClusterCodec {
         String site = Sites.current(status);
         if (site != null) {
             out.put("current_site", site);
+        }
+        Lsn acknowledged = status.acknowledged();
+        if (acknowledged != null) {
+            out.put("acknowledged_lsn", acknowledged.value());
         }
         if (status.lineage().isKnown()) {
             out.put("lineage", status.lineage().toString());

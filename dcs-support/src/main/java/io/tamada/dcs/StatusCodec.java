@@ -37,13 +37,14 @@ final class StatusCodec {
         Map<?, ?> slots = in.object("slots");
         List<?> retained = in.list("retain_slots");
         return Sites.withCurrent(
-                new ClusterStatus(
-                        optime == null ? Lsn.ZERO : optime,
-                        slots == null ? Map.of() : positions(in, slots),
-                        retained == null ? Set.of() : names(in, retained),
-                        Lineage.parse(in.text("lineage")),
-                        reservation(in)),
-                in.word("current_site"));
+                        new ClusterStatus(
+                                optime == null ? Lsn.ZERO : optime,
+                                slots == null ? Map.of() : positions(in, slots),
+                                retained == null ? Set.of() : names(in, retained),
+                                Lineage.parse(in.text("lineage")),
+                                reservation(in)),
+                        in.word("current_site"))
+                .withAcknowledged(in.position("acknowledged_lsn"));
     }
 
     private static ClusterStatus.@Nullable Reservation reservation(Fields in) {

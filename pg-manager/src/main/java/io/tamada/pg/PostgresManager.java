@@ -178,7 +178,16 @@ public final class PostgresManager implements PostgresControl {
         divergence = new DivergenceCheck(memory);
         delivery = new Delivery(time, configuration::releaseWal);
         archive = new ArchiveCheck(time);
-        tasks = new Tasks(time, memory, configuration, changes, callbacks, slotProof, delivery);
+        tasks =
+                new Tasks(
+                        time,
+                        memory,
+                        configuration,
+                        changes,
+                        callbacks,
+                        slotProof,
+                        delivery,
+                        target);
     }
 
     private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
@@ -389,6 +398,11 @@ public final class PostgresManager implements PostgresControl {
     @Override
     public boolean commitsWait() {
         return standbys.commitsWait();
+    }
+
+    @Override
+    public boolean hasAsynchronousDefaults() {
+        return look.hasAsynchronousDefaults();
     }
 
     @Override

@@ -178,6 +178,93 @@ class PromotionsTest extends ServerFixture {
         awaitTable(standby, "kept");
     }
 
+    /// Promotes a server, and gives the standbys its history file as their WAL receivers would.
+    private static void promoteAndLose(TestServer lost, TestServer... standbys) throws IOException {
+        promote(lost);
+        lost.succeed(FAST);
+        for (TestServer standby : standbys) {
+            Path file =
+                    Path.of(
+                            Files.exists(lost.data().resolve("pg_wal")) ? "pg_wal" : "pg_xlog",
+                            "00000002.history");
+            Files.copy(lost.data().resolve(file), standby.data().resolve(file));
+            // After a start it aims at that timeline for certain.
+            standby.succeed(new PostgresTask.Restart(Upstream.none(), TestServer.PATIENCE));
+        }
+    }
+
+    @Test
+    void aStandbyThatAimsAtAnAbandonedTimelineIsRestartedToFollowTheNextOne() throws IOException {
+        TestServer one = server("one");
+        TestServer lost = server("lost");
+        TestServer standby = server("standby");
+        one.bootstrap(lost, standby);
+        one.succeed(FAST);
+        promoteAndLose(lost, standby);
+        one.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
+        promote(one, Timeline.of(2));
+        one.sql("CREATE TABLE public.kept ()");
+
+        standby.manager.expectTimelines(Set.of(Timeline.FIRST, THIRD));
+        standby.follow(one.upstream());
+        standby.await(
+                "a request to be restarted",
+                s -> s instanceof LocalPostgres.Standby up && up.upstream() == null);
+        assertThat(standby.standby().server().timeline()).isEqualTo(Timeline.FIRST);
+        standby.follow(one.upstream());
+        awaitTable(standby, "kept");
+    }
+
+    @Test
+    void aPromotionBeforeTheForkOfAnAbandonedTimelineDoesNotDescendFromIt() throws IOException {
+        TestServer one = server("one");
+        TestServer lost = server("lost");
+        TestServer next = server("next");
+        one.bootstrap(lost, next);
+        next.follow(Upstream.none());
+        next.await(
+                "the end of its stream",
+                s -> s instanceof LocalPostgres.Standby up && !up.isStreaming());
+        one.sql("CREATE TABLE public.abandoned ()");
+        one.succeed(FAST);
+        promoteAndLose(lost, next);
+
+        promote(next, Timeline.of(2));
+        next.sql("CREATE TABLE public.kept ()");
+
+        assertThat(next.primary().server().timeline()).isEqualTo(THIRD);
+        assertThat(lineage(next).promotions())
+                .extracting(Lineage.Promotion::timeline)
+                .containsExactly(Timeline.FIRST, THIRD);
+        one.succeed(new PostgresTask.Rewind(next.upstream()));
+        createSlot(next, "one");
+        one.succeed(new PostgresTask.StartStandby(next.upstream(), false, TestServer.PATIENCE));
+        awaitTable(one, "kept");
+        assertThat(one.sql("SELECT to_regclass('public.abandoned') IS NULL")).isEqualTo("t");
+    }
+
+    @Test
+    void aStandbyReportsATimelineThatItReceivedBetweenTwoProbes() {
+        TestServer one = server("one");
+        TestServer next = server("next");
+        TestServer standby = server("standby");
+        one.bootstrap(next, standby);
+        one.succeed(FAST);
+        promote(next);
+        createSlot(next, "standby");
+        next.sql("CREATE TABLE public.kept ()");
+        assertThat(standby.standby().server().timeline()).isEqualTo(Timeline.FIRST);
+
+        standby.follow(next.upstream());
+        awaitTable(standby, "kept");
+        next.succeed(FAST);
+        TestServer.awaitTrue(
+                "the end of its stream",
+                () -> standby.sql("SELECT count(*) FROM pg_stat_wal_receiver").equals("0"));
+
+        assertThat(standby.standby().server().timeline()).isEqualTo(Timeline.of(2));
+    }
+
     private static void switchWal(TestServer primary) {
         primary.sql(
                 primary.primary().server().version() < 100_000

@@ -169,6 +169,7 @@ class ServerReadBackTest extends ServerFixture {
         assertThat(await(server, instance, "archiving_failed", "slot_retains_wal"))
                 .contains("fails at 0000", "forgotten");
         awaitAsynchronous(server, instance);
+        assertThat(server.manager.hasAsynchronousDefaults()).isFalse();
         set(server, "archive_command = 'true'");
         server.sql("SELECT pg_drop_replication_slot('forgotten')");
         server.sql("ALTER ROLE repl SET synchronous_commit = off");
@@ -181,6 +182,7 @@ class ServerReadBackTest extends ServerFixture {
             await(server, instance, "commits_blocked", "commits_waiting");
         }
         awaitAsynchronous(server, instance, "a role");
+        assertThat(server.manager.hasAsynchronousDefaults()).isTrue();
         set(server, "synchronous_standby_names = ''");
         commit.join();
         await(server, instance);

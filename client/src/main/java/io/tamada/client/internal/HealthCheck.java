@@ -204,7 +204,7 @@ public record HealthCheck(
         Lsn end = view.view().status().optime();
         view.view()
                 .status()
-                .slots()
+                .slotPositions()
                 .forEach((name, at) -> {
                     long kept = end.minus(at);
                     if (kept > SLOT_KEEPS_MAX) {

@@ -25,6 +25,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                         List.of(
                                 commitsSurvive(facts),
                                 dcsSurvives(facts, voters),
+                                writesSurvive(facts, health),
                                 checked(
                                         health,
                                         facts,
@@ -151,6 +152,29 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                 .formatted(left, all.size(), majority));
             }
         };
+    }
+
+    /// A failover is not enough: in strict mode the survivors also need a synchronous standby.
+    private static Claim writesSurvive(HealthFacts facts, ClusterHealth health) {
+        String id = "writes_survive_host_loss";
+        if (!health.failover().isPossible()) {
+            return new Claim(id, false, health.failover().sentence());
+        }
+        long standbys =
+                facts.members().stream()
+                        .filter(m ->
+                                !facts.view().leader().isHeldBy(m.name())
+                                        && !m.tags().noSync()
+                                        && "streaming".equals(m.replicationState()))
+                        .count();
+        return facts.settings().replication().isStrict()
+                        && !facts.settings().isStandbyCluster()
+                        && standbys < 2
+                ? new Claim(
+                        id,
+                        false,
+                        "strict mode would block commits, because no other standby could become synchronous")
+                : new Claim(id, true, "a failover would succeed, and commits would not be blocked");
     }
 
     private static MemberReport leader(HealthFacts facts) {

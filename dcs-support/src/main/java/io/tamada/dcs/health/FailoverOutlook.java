@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -129,11 +128,8 @@ public record FailoverOutlook(
                 survivors.stream()
                         .filter(sync::includes)
                         .filter(name ->
-                                rules.first(
-                                                name,
-                                                facts.report(name).answer(),
-                                                Set.of(Reason.UNREACHABLE, Reason.OBSTACLE))
-                                        == null)
+                                facts.report(name).answer() instanceof Answered a
+                                        && Eligibility.vouches(a))
                         .count();
         if (rules.needsQuorum() && voters <= sync.quorum()) {
             return "%d of the %d quorum standbys that an election needs are available"

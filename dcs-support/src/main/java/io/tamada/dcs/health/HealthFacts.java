@@ -9,6 +9,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotNames;
@@ -76,13 +77,11 @@ public record HealthFacts(
         Map<MemberName, MemberReport> reports = new HashMap<>();
         List<MemberReport> last = ask.apply(members, "health");
         List<MemberStatus> behind = new ArrayList<>();
-        Eligibility rules = Eligibility.of(view, settings);
         for (int i = 0; i < members.size(); i++) {
             MemberName name = members.get(i).name();
             reports.put(name, last.get(i));
             if (!view.leader().isHeldBy(name)
-                    && rules.first(name, last.get(i).answer(), Set.of(Objection.Reason.LAG))
-                            != null) {
+                    && lag(view, settings, name, last.get(i).answer()) != null) {
                 behind.add(members.get(i));
             }
         }
@@ -93,6 +92,18 @@ public record HealthFacts(
             }
         }
         return new HealthFacts(cluster, view, settings, dcsReachable, reports);
+    }
+
+    /// Measures a member against all WAL of the leader, whether or not it holds commits.
+    static @Nullable Objection lag(
+            ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
+        return Eligibility.of(view, settings)
+                .toReplace(
+                        view.status().optime(),
+                        settings.maximumLagOnFailover(),
+                        0,
+                        view.status().lineage())
+                .first(name, answer, Set.of(Objection.Reason.LAG));
     }
 
     /// Returns the rules of an election, for the members as they report themselves.

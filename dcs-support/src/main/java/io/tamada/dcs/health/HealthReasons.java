@@ -184,7 +184,7 @@ public final class HealthReasons {
                             .formatted(answer.timeline(), wanted),
                     why(name));
         }
-        Objection lag = rules.first(name, answer, Set.of(Objection.Reason.LAG));
+        Objection lag = HealthFacts.lag(facts.view(), facts.settings(), name, answer);
         if (lag != null && !answer.tags().noFailover()) {
             add(name, LAGGING, lag.sentence(), "check its disk and network throughput");
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// the leader that the member would replace.
 ///
 /// @param lagMax how many bytes the member may be behind `position`
-/// @param timeline 0 if unknown
+/// @param timeline the timeline that the member must have reached; 0 for any
 public record Eligibility(
         ClusterView view,
         ClusterSettings settings,
@@ -39,20 +39,49 @@ public record Eligibility(
                     .thenComparingInt(a -> a.tags().failoverPriority())
                     .reversed();
 
-    /// Measures against what the last leader published, as an election does.
+    /// Measures against what the last leader published, as an election does. WAL and timelines that
+    /// hold no acknowledged commit do not count.
     public static Eligibility of(ClusterView view, ClusterSettings settings) {
+        Lsn acknowledged = acknowledged(view, settings);
+        TimelineHistory.Switch unused = firstUnused(view, settings);
+        int required =
+                unused != null
+                        ? unused.parent().value()
+                        : acknowledged != null || settings.checkTimeline() ? view.timeline() : 0;
         return new Eligibility(
                 view,
                 settings,
-                view.status().optime(),
+                acknowledged != null ? acknowledged : view.status().optime(),
                 settings.maximumLagOnFailover(),
-                view.timeline(),
+                required,
                 view.status().lineage());
+    }
+
+    /// Returns null unless `/sync` accounts for all commits after that position.
+    private static @Nullable Lsn acknowledged(ClusterView view, ClusterSettings settings) {
+        return settings.replication().isSynchronous() && view.sync().value().isActive()
+                ? view.status().acknowledged()
+                : null;
+    }
+
+    /// Returns the first timeline switch after which no commit is known to have been acknowledged;
+    /// null if there is none, or if `check_timeline` demands the latest timeline.
+    private static TimelineHistory.@Nullable Switch firstUnused(
+            ClusterView view, ClusterSettings settings) {
+        Lsn acknowledged = acknowledged(view, settings);
+        TimelineHistory history = view.history();
+        return acknowledged == null || history == null || settings.checkTimeline()
+                ? null
+                : history.switches().stream()
+                        .filter(end -> !acknowledged.isAfter(end.at()))
+                        .findFirst()
+                        .orElse(null);
     }
 
     /// Measures against a leader that is running, and may not have published its state yet.
     public Eligibility toReplace(Lsn now, long behindMax, int on, Lineage history) {
-        return new Eligibility(view, settings, now, behindMax, Math.max(timeline, on), history);
+        return new Eligibility(
+                view, settings, now, behindMax, Math.max(view.timeline(), on), history);
     }
 
     /// Whether synchronous replication is both configured and recorded in the DCS.
@@ -132,8 +161,7 @@ public record Eligibility(
                     lineage.conflictsWith(a.lineage())
                             ? "has the same timeline number from another promotion"
                             : null;
-            // A server promoted from an old timeline may reuse a number, which would hide the
-            // divergence. `check_timeline` also excludes servers whose timeline is unknown.
+            // `check_timeline` also excludes servers whose timeline is unknown.
             case OLD_TIMELINE ->
                     history && on < timeline && (on > 0 || settings.checkTimeline())
                             ? "is on %s, behind the cluster timeline %s"
@@ -142,13 +170,33 @@ public record Eligibility(
                                             timeline)
                             : null;
             case DIVERGED ->
-                    history && hasDiverged(view.history(), on, a.position())
+                    history
+                                    && (hasDiverged(view.history(), on, a.position())
+                                            || isSkipped(on))
+                                    && !leavesOnlyUnusedTimelines(on)
                             ? "has WAL on timeline "
                                     + on
                                     + " that is not part of the cluster history"
                             : null;
             case UNREACHABLE -> null;
         };
+    }
+
+    /// Whether the latest promotion has passed over this timeline.
+    private boolean isSkipped(int on) {
+        TimelineHistory history = view.history();
+        return history != null && on >= history.current().value() && on < view.timeline();
+    }
+
+    private boolean leavesOnlyUnusedTimelines(int on) {
+        TimelineHistory.Switch unused = firstUnused(view, settings);
+        return unused != null && on >= unused.parent().value();
+    }
+
+    /// Whether the member's WAL position counts as a vote. A member that cannot be promoted still
+    /// shows what it has confirmed, unless its data may have diverged. Earlier releases do not say.
+    public static boolean vouches(Answered a) {
+        return !a.watchdogFailed() || (!a.obstacles().isEmpty() && !a.hasDiverged());
     }
 
     /// Returns why the member reports `watchdog_failed`. Patroni and older releases do not say.

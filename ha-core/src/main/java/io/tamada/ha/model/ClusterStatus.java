@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The `/status` key. Only the leader writes it.
 ///
 /// @param optime the leader's last published WAL position; zero if unknown
-/// @param slots the positions of replication slots, by name
+/// @param slots the positions of replication slots, by name. A name with a slash is no slot: use
+///   [#slotPositions] to list them
 /// @param retainSlots the slots of recently seen members, which are retained while those members
 ///   are absent
 /// @param lineage the history that `optime` belongs to
@@ -30,6 +31,8 @@ public record ClusterStatus(
     public record Reservation(Timeline timeline, MemberName member) {}
 
     public static final ClusterStatus UNKNOWN = new ClusterStatus(Lsn.ZERO, Map.of(), Set.of());
+
+    private static final String ACKNOWLEDGED = "commits/acknowledged";
 
     public ClusterStatus {
         slots =
@@ -51,5 +54,24 @@ public record ClusterStatus(
 
     public ClusterStatus withReservation(Reservation value) {
         return new ClusterStatus(optime, slots, retainSlots, lineage, value);
+    }
+
+    /// Returns the position up to which the leader may have acknowledged commits, if they all wait
+    /// for its synchronous standbys. Otherwise it is null, and any WAL up to `optime` may hold
+    /// some.
+    public @Nullable Lsn acknowledged() {
+        return slots.get(ACKNOWLEDGED);
+    }
+
+    /// Returns a copy with another [#acknowledged] position; null for none.
+    public ClusterStatus withAcknowledged(@Nullable Lsn position) {
+        Map<String, Lsn> all = new TreeMap<>(slots);
+        all.compute(ACKNOWLEDGED, (_, _) -> position);
+        return new ClusterStatus(optime, all, retainSlots, lineage, reservation);
+    }
+
+    /// Returns the entries of [#slots] that are replication slots.
+    public Map<String, Lsn> slotPositions() {
+        return Sites.withCurrent(withAcknowledged(null), null).slots;
     }
 }

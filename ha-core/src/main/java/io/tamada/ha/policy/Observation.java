@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// @param upgrade the state of a major upgrade
 /// @param site the site of the local member; null for none
 /// @param commitsWait whether commits are known to wait for a synchronous standby
+/// @param asynchronousDefaults whether a role or a database may commit without waiting for one
 /// @param health other properties of the server
 /// @param ping the failsafe consent last given to a primary; null if there is none
 /// @param leaving whether the agent is shutting down
@@ -67,6 +68,7 @@ public record Observation(
         UpgradeView upgrade,
         @Nullable String site,
         boolean commitsWait,
+        boolean asynchronousDefaults,
         ServerHealth health,
         @Nullable FailsafePromise ping,
         boolean leaving,
@@ -124,6 +126,7 @@ public record Observation(
                 null,
                 UpgradeView.NONE,
                 null,
+                false,
                 false,
                 health,
                 ping,

@@ -134,6 +134,7 @@ public enum Rule {
     CANDIDATE_GOES_FIRST("waiting for the requested candidate %s to take over"),
     OTHERS_GO_FIRST("waiting for another member to take over, as requested"),
     ASK_VOTES("requesting votes from %s"),
+    ASK_FAILSAFE_MEMBERS("the former leader has stopped: checking whether %s run as standbys"),
     TOO_FEW_VOTES(
             "not promoting without the votes of %s of the %s failsafe members, because a primary may be running with majority consent; if they are permanently lost, turn failsafe_mode off and request a failover to a remaining member"),
     FAILSAFE_LIST_CHANGED(
@@ -186,6 +187,7 @@ public enum Rule {
     PUBLISH_HISTORY("publishing the timeline history"),
     PUBLISH_STATUS("publishing WAL positions"),
     PUBLISH_FAILSAFE("publishing the failsafe list"),
+    NOTE_STOP_IN_FAILSAFE("noting in the failsafe list that this member has stopped its server"),
     LEADS("no action. I am ({me}), the leader with the lock"),
     LEADS_STANDBY_CLUSTER("no action. I am ({me}), the standby leader with the lock"),
     FOLLOW_REMOTE("following the remote source"),

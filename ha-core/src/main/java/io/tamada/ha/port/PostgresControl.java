@@ -67,6 +67,13 @@ public interface PostgresControl extends AutoCloseable {
         return false;
     }
 
+    /// Whether the last [#look] found that the default of a role or a database may keep commits
+    /// from waiting for a synchronous standby. A failover then applies `maximum_lag_on_failover` to
+    /// all WAL. Returns immediately.
+    default boolean hasAsynchronousDefaults() {
+        return false;
+    }
+
     /// Returns problems as text. One that is not among [#currentProblems] is published as
     /// [io.tamada.ha.model.AlarmCode#OTHER]. Returns immediately.
     default List<String> problems() {

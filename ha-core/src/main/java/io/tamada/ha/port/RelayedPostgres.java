@@ -135,4 +135,9 @@ public class RelayedPostgres implements PostgresControl {
     public boolean commitsWait() {
         return server.get().commitsWait();
     }
+
+    @Override
+    public boolean hasAsynchronousDefaults() {
+        return server.get().hasAsynchronousDefaults();
+    }
 }

@@ -175,6 +175,7 @@ final class Observer {
                         upgrade,
                         site,
                         context.postgres().commitsWait(),
+                        context.postgres().hasAsynchronousDefaults(),
                         context.postgres().health(),
                         voteState.promiseToAnother(),
                         leaving,

@@ -69,7 +69,7 @@ class EligibilityTest {
                         true,
                         null,
                         false);
-        assertThat(objections(Map.of("synchronous_mode", true), answer))
+        assertThat(objections(Map.of("synchronous_mode", true, "check_timeline", true), answer))
                 .extracting(o -> o.reason().code())
                 .containsExactly(
                         "nofailover",

@@ -481,8 +481,12 @@ class ElectionRulesTest {
     }
 
     @Test
-    void whoever_is_on_an_old_timeline_may_not_lead() {
-        race().history(2000).turn().goes(Rule.NOT_THE_HEALTHIEST).because("timeline 1");
+    void with_check_timeline_a_member_on_an_old_timeline_may_not_lead() {
+        race().config("check_timeline", true)
+                .history(2000)
+                .turn()
+                .goes(Rule.NOT_THE_HEALTHIEST)
+                .because("timeline 1");
     }
 
     @Test

@@ -311,7 +311,10 @@ class FollowerRulesTest {
 
     @Test
     void a_leader_that_publishes_nothing_can_not_be_followed_yet() {
-        Turn turn = given().without("b").turn();
+        Turn turn =
+                given().postgres(Given.streaming(1, 1000, Given.upstreamOf("c")))
+                        .without("b")
+                        .turn();
         assertThat(turn.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(Upstream.none(), false));
     }

@@ -692,6 +692,7 @@ final class Given {
                 new UpgradeView(UpgradeCodec.decode(view), view.systemId(), local, orphaned, step),
                 Sites.of(view, A),
                 commitsWait,
+                asynchronousDefaults,
                 health,
                 ping,
                 leaving,
@@ -704,6 +705,7 @@ final class Given {
     private LocalState local = LocalState.of(null, SYSTEM);
     private boolean orphaned;
     boolean commitsWait;
+    boolean asynchronousDefaults;
     private UpgradeView.@Nullable Run step;
 
     Given upgrade(UpgradeRecord record) {

@@ -74,9 +74,10 @@ class PriorityPlannerTest {
                     then the key follows                | a:  | b         | b  | b  | /sync a:b
                     and that is all                     | a:b | b         | b  | b  | settled
                     somebody else led before            | x:b | b         | b  |    | /sync a:
-                    b dies and c is there: key first    | a:b | b         | c  |    | /sync a:
-                    then the setting names c            | a:  | b         | c  |    | c
-                    then c has confirmed                | a:  | c         | c  | c  | /sync a:c
+                    b dies and c is there: both named   | a:b | b         | c  |    | 2 (b,c)
+                    b stays in the key meanwhile        | a:b | 2 (b,c)   | c  |    | wait
+                    then c has confirmed                | a:b | 2 (b,c)   | c  | c  | /sync a:c
+                    then the setting names c alone      | a:c | 2 (b,c)   | c  | c  | c
                     the count sinks to one: key first   | a:bc| 2 (b,c)   | b  | b  | /sync a:b
                     then the setting                    | a:b | 2 (b,c)   | b  | b  | b
                     the count grows: setting first      | a:b | b         | bc | b  | 2 (b,c)
@@ -84,7 +85,7 @@ class PriorityPlannerTest {
                     confirmed, in the key               | a:b | 2 (b,c)   | bc | bc | /sync a:bc
                     the last one leaves: key first      | a:b | b         |    |    | /sync a:
                     then writes go on without           | a:  | b         |    |    | off
-                    restarted, b not synchronous yet    | a:b | b         | b  |    | /sync a:
+                    restarted, b not synchronous yet    | a:b | b         | b  |    | wait
                     a quorum list becomes a plain one   | a:b | ANY 1 (b) | b  | b  | b
                     a wildcard at a take-over is replaced| a:  | *         | b  |    | b
                     a wildcard without standbys goes    | a:  | *         |    |    | off

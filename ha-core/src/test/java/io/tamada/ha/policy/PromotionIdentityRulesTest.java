@@ -20,6 +20,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.recovery.Problems;
+import io.tamada.ha.policy.recovery.RewindState;
 import io.tamada.ha.policy.recovery.TimelineGaps;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -217,11 +218,11 @@ class PromotionIdentityRulesTest {
     }
 
     @Test
-    void a_member_on_a_skipped_timeline_is_behind_the_cluster() {
+    void a_member_on_a_skipped_timeline_has_diverged() {
         published(candidate(EARLIER, 9000), THIRD)
                 .turn()
                 .holds(Rule.NOT_THE_HEALTHIEST)
-                .because("behind the cluster timeline 3");
+                .because("not part of the cluster history");
     }
 
     @Test
@@ -410,5 +411,19 @@ class PromotionIdentityRulesTest {
         assertThat(primary.view.failsafe().value().members()).hasSize(2);
         primary.turn();
         assertThat(primary.view.failsafe().value().members()).hasSize(3);
+    }
+
+    private static Turn followingThird(Lineage mine, long position) {
+        return publishes(on(given(), mine, position), "b", THIRD)
+                .rewind(new RewindState.Check())
+                .turn();
+    }
+
+    @Test
+    void the_leaders_lineage_replaces_the_comparison_of_a_standby_on_its_branch() {
+        followingThird(FIRST, FORK).never(Rule.COMPARE_WITH_LEADER).passes(Rule.FOLLOW);
+        followingThird(FIRST, FORK + 1).passes(Rule.COMPARE_WITH_LEADER);
+        followingThird(EARLIER, FORK).passes(Rule.COMPARE_WITH_LEADER);
+        followingThird(Lineage.parse("1@0/0 3@0/200"), 1000).passes(Rule.COMPARE_WITH_LEADER);
     }
 }

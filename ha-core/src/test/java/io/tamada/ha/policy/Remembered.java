@@ -102,7 +102,8 @@ final class Remembered {
 
     Memory build() {
         return new Memory(
-                new AgentState(firstTurnNanos, wasPaused, configured, startedWithoutStore),
+                new AgentState(
+                        firstTurnNanos, wasPaused, configured, startedWithoutStore, firstTurnNanos),
                 new WaitState(
                         waitingSinceNanos,
                         from.waits().stopping(),

@@ -29,21 +29,40 @@ class StandbyChoiceRulesTest {
     }
 
     @Test
-    void a_stalled_standby_leaves_the_key_before_the_setting() {
+    void a_stalled_standby_stays_in_the_key_until_its_successor_has_confirmed() {
         a.commitsWait = true;
-        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
-        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
+        aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
         Turn turn = aSecondLater(2000, 1000, 2000);
+        assertThat(turn.never(Rule.SYNC_KEY).ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
+
+        turn =
+                a.primary(1, 2000, "2 (b,c)", sender("b", "sync", 1000), sender("c", "sync", 2000))
+                        .turn();
         assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
         assertThat(turn.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("c"));
     }
 
     @Test
+    void a_successor_that_stalls_gives_way_again() {
+        a.member("c", m -> m.tags(new Tags(Map.of("sync_priority", 2))))
+                .primary(1, 2000, "2 (b,c)", sender("b", "sync", 2000), sender("c", "sync", 1000));
+        a.turn().never(Rule.SYNC_NAMES);
+        assertThat(
+                        a.later(Duration.ofSeconds(2))
+                                .turn()
+                                .never(Rule.SYNC_KEY)
+                                .ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
+    }
+
+    @Test
     void a_standby_that_lags_in_a_bulk_load_stays() {
         a.commitsWait = true;
         for (int i = 1; i < 9; i++) {
-            aSecondLater(i * 100_000L, 1000L + i, i * 100_000L).never(Rule.SYNC_KEY);
+            aSecondLater(i * 100_000L, 1000L + i, i * 100_000L).never(Rule.SYNC_NAMES);
         }
     }
 
@@ -51,7 +70,7 @@ class StandbyChoiceRulesTest {
     void a_spare_that_is_slow_too_replaces_nobody() {
         a.commitsWait = true;
         for (int i = 1; i < 9; i++) {
-            aSecondLater(9000, 1000, 1000L + i).never(Rule.SYNC_KEY);
+            aSecondLater(9000, 1000, 1000L + i).never(Rule.SYNC_NAMES);
         }
     }
 
@@ -59,7 +78,7 @@ class StandbyChoiceRulesTest {
     @Test
     void an_old_report_replaces_nobody() {
         for (int i = 1; i < 9; i++) {
-            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
         }
     }
 
@@ -67,7 +86,7 @@ class StandbyChoiceRulesTest {
     void the_timeout_can_be_turned_off() {
         a.config("synchronous_standby_timeout", 0).commitsWait = true;
         for (int i = 1; i < 9; i++) {
-            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_KEY);
+            aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
         }
     }
 

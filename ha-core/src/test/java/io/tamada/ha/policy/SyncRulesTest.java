@@ -44,15 +44,17 @@ class SyncRulesTest {
     // ---- priority mode
 
     @Test
-    void the_key_is_made_before_the_setting() {
-        Turn turn = priority().primary(1, 1000, "", sender("b", "async", 1000)).turn();
-        assertThat(turn.coordinated(Rule.SYNC_KEY))
+    void the_first_key_already_lists_a_standby() {
+        priority()
+                .primary(1, 1000, "", sender("b", "async", 1000))
+                .turn()
+                .passes(Rule.SYNC_NAMES)
+                .never(Rule.SYNC_KEY);
+        assertThat(priority().primary(1, 1000, "b", B_SYNC).turn().coordinated(Rule.SYNC_KEY))
                 .isEqualTo(
                         new CoordinationStep.Write(
-                                new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)),
+                                new DcsEntry.Sync(SyncState.of(Given.A, Set.of(Given.B), 0)),
                                 Precondition.absent()));
-        assertThat(turn.rules().indexOf(Rule.SYNC_KEY))
-                .isLessThan(turn.rules().indexOf(Rule.SYNC_NAMES));
     }
 
     @Test
@@ -78,13 +80,17 @@ class SyncRulesTest {
                 .primary(1, 1000, "b", sender("b", "sync", 999))
                 .turn()
                 .goes(Rule.LEADS)
+                .holdsFor(Duration.ofMillis(100))
+                .after()
+                .later(Duration.ofSeconds(2))
+                .turn()
                 .holdsFor(Duration.ofSeconds(1));
     }
 
     @Test
     void a_key_that_somebody_else_changed_ends_the_work_of_this_turn() {
         priority()
-                .primary(1, 1000, "", B_SYNC)
+                .primary(1, 1000, "b", B_SYNC)
                 .refuses(Rule.SYNC_KEY)
                 .turn()
                 .goes(Rule.SYNC_KEY, Rule.LEADS);
@@ -152,7 +158,7 @@ class SyncRulesTest {
                         .remember(m ->
                                 m.sync = new SyncMemory("ANY 1 (b,c)", Lsn.of(500), members("bc")))
                         .turn();
-        turn.never(Rule.SYNC_KEY).holdsFor(Duration.ofSeconds(1));
+        turn.never(Rule.SYNC_KEY).holdsFor(Duration.ofMillis(100));
         assertThat(turn.memory().replication().sync().ready()).containsExactly(Given.B);
     }
 
@@ -287,8 +293,8 @@ class SyncRulesTest {
     }
 
     @Test
-    void before_a_promotion_the_key_names_the_new_leader_alone() {
-        Turn turn = heir(priority().sync("b", "ac", 0)).turn();
+    void without_other_members_the_key_names_the_new_leader_alone() {
+        Turn turn = heir(priority().sync("b", "ac", 0)).without("b").without("c").turn();
         turn.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
         assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)));

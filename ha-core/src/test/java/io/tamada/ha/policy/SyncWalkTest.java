@@ -60,6 +60,9 @@ class SyncWalkTest {
             positions.put(name, 1);
             given.member(name.value(), status -> status);
         }
+        if (members == 2) {
+            given.without("c");
+        }
         quorum = seed % 2 == 0;
         story.add("seed " + seed + ", quorum " + quorum);
         for (int i = random.nextInt(EVENTS); i >= 0; i--) {
@@ -165,9 +168,12 @@ class SyncWalkTest {
         }
     }
 
-    /// Those who are connected keep up from now on.
+    /// Those who are connected keep up from now on, and the others are lost.
     private void assertSettles() {
         story.add("calm");
+        positions.keySet().stream()
+                .filter(name -> !connected.contains(name))
+                .forEach(name -> given.without(name.value()));
         for (int i = 0; i < STEPS_TO_SETTLE; i++) {
             written++;
             connected.forEach(name -> positions.put(name, written));

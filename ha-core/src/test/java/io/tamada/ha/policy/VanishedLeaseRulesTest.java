@@ -9,6 +9,8 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Upstream;
+import io.tamada.ha.policy.recovery.RewindState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -131,9 +133,31 @@ class VanishedLeaseRulesTest {
     }
 
     @Test
+    void the_probe_replaces_the_request_after_an_election_of_the_dcs() {
+        assertThat(askedAfter(Duration.ofSeconds(35))).containsOnly(Given.C);
+    }
+
+    @Test
+    void a_standby_does_not_log_in_to_a_leader_that_has_stopped_renewing() {
+        Given follower = follower().postgres(Given.standby(1, 1000, Upstream.none(), null));
+        follower.later(Duration.ofSeconds(16))
+                .rewind(new RewindState.Check())
+                .turn()
+                .never(Rule.COMPARE_WITH_LEADER)
+                .holds(Rule.DIVERGENCE_UNKNOWN);
+        follower.later(Duration.ofSeconds(13)).turn().passes(Rule.PROBE_LEADER);
+    }
+
+    /// The leader key stays for this long after the probe.
+    private static List<MemberName> askedAfter(Duration time) {
+        Given follower = followerThatProbed().later(time);
+        follower.turn();
+        return asked(vanished(follower).turn());
+    }
+
+    @Test
     void an_older_probe_does_not_replace_the_request() {
-        assertThat(asked(vanished(followerThatProbed()).later(Duration.ofSeconds(2)).turn()))
-                .contains(Given.B);
+        assertThat(askedAfter(Duration.ofSeconds(60))).contains(Given.B);
     }
 
     /// This is a wait, which raises an alarm when it lasts.

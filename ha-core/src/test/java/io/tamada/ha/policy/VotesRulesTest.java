@@ -5,9 +5,12 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.Revision;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Where a majority may let a primary go on without the store, a majority has to vote for its
@@ -139,5 +142,54 @@ class VotesRulesTest {
 
         Given primary = given().leader("a").primary().config("failsafe_mode", "quorum");
         primary.majorityOf("a", "b", "c").turn().never(Rule.ASK_VOTES).passes(Rule.LEASE_REGAINED);
+    }
+
+    /// `b` has stopped its server and released the lease.
+    private static Given afterRelease(Given given) {
+        Map<MemberName, String> urls = Given.urls("a", "b", "c");
+        urls.put(Given.B, Given.api("b") + "#stopped");
+        return given.store(
+                v -> v.failsafe(new FailsafeList(urls, given.view.failsafe().value().promise())));
+    }
+
+    @Test
+    void a_leader_notes_its_stop_before_it_releases_the_lease() {
+        Given a =
+                given().config("failsafe_mode", "quorum")
+                        .majorityOf("a", "b", "c")
+                        .iLead()
+                        .leaving()
+                        .down(Given.shutDown());
+        assertThat(a.turn().rules())
+                .containsSubsequence(Rule.NOTE_STOP_IN_FAILSAFE, Rule.LEAVE_RELEASES);
+        assertThat(a.view.failsafe().value().members())
+                .containsEntry(Given.A, Given.api("a") + "#stopped");
+    }
+
+    @Test
+    void nobody_has_to_vote_after_the_leader_has_noted_its_stop() {
+        afterRelease(race()).turn().never(Rule.ASK_VOTES).passes(Rule.PROMOTE);
+        afterRelease(race().failsafe("a", "b", "c").remember(m -> m.firstTurnNanos = null))
+                .turn()
+                .passes(Rule.PROMOTE);
+    }
+
+    @Test
+    void the_note_says_nothing_about_other_members() {
+        afterRelease(
+                        given().nobodyLeads()
+                                .config("failsafe_mode", "quorum")
+                                .majorityOf("a", "b", "c")
+                                .without("c"))
+                .turn()
+                .holds(Rule.TOO_FEW_VOTES);
+    }
+
+    @Test
+    void answers_replace_the_votes_of_agents_that_have_just_started() {
+        afterRelease(race().config("synchronous_mode", true).sync("b", "a", 0))
+                .turn()
+                .passes(Rule.ASK_FAILSAFE_MEMBERS)
+                .passes(Rule.PROMOTE);
     }
 }

@@ -32,7 +32,7 @@ public final class SyncSetting {
         }
         // Only the checkpointer enables synchronous waits, and it may be busy for minutes. A
         // standby whose first commits must wait therefore never runs with an empty value.
-        boolean waits = mode.isStrict() || (standby && mode.isQuorum());
+        boolean waits = mode.isStrict() || (standby && mode.isSynchronous());
 
         return "".equals(names) && waits && !memory.creation.isBootstrapping()
                 ? MemberName.RESERVED

@@ -21,6 +21,7 @@ import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.storage.DataDirectory;
+import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +50,7 @@ public final class ServerStateProbe {
     private @Nullable KnownTimeline historyOf;
     private String loadedAt = "";
     private boolean reloaded;
+    private volatile boolean asynchronousDefaults;
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -105,6 +107,11 @@ public final class ServerStateProbe {
         boolean was = reloaded;
         reloaded = false;
         return was;
+    }
+
+    /// Whether the last probe found a default under which commits may not wait for a standby.
+    public boolean hasAsynchronousDefaults() {
+        return asynchronousDefaults;
     }
 
     /// Checks that a server in recovery receives WAL.
@@ -215,6 +222,7 @@ public final class ServerStateProbe {
                 }
                 reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
                 loadedAt = facts.loadedAt();
+                asynchronousDefaults = facts.asynchronousDefaults();
                 memory.checkpointer.sessionHas(facts.synchronousStandbyNames());
                 yield facts.standby() ? standby(instance, facts) : primary(instance, facts);
             }
@@ -353,8 +361,8 @@ public final class ServerStateProbe {
     }
 
     /// Takes the timeline from the WAL receiver. Without one, queries it once with a replication
-    /// command and caches it: the timeline cannot change while nothing is received, except from an
-    /// archive.
+    /// command and caches it. A receiver may have come and gone between two probes, so the result
+    /// is then checked against the files.
     private @Nullable Timeline standbyTimeline(PostgresInstance instance, SqlProbe.Facts facts) {
         KnownTimeline known = standbyTimeline;
         boolean same = known != null && known.serverStart().equals(facts.startedAt());
@@ -363,10 +371,14 @@ public final class ServerStateProbe {
                 && facts.receiver().sourceEnd() != null
                 && facts.receiver().timeline() > 0) {
             timeline = facts.receiver().timeline();
-        } else if (same && known != null && !restoresFromArchive(instance, facts)) {
-            timeline = known.timeline();
         } else {
-            timeline = identifyTimeline(instance);
+            int last =
+                    same && known != null && !restoresFromArchive(instance, facts)
+                            ? known.timeline()
+                            : identifyTimeline(instance);
+            timeline =
+                    new HistoryFiles(instance.data)
+                            .timelineAt(Lsn.max(facts.received(), facts.replayed()), last);
         }
         timeline = Math.max(timeline, facts.controlTimeline());
         if (timeline == 0) {

@@ -60,6 +60,7 @@ public final class SqlProbe {
             boolean rewindable,
             String synchronousStandbyNames,
             String synchronousCommit,
+            boolean asynchronousDefaults,
             String primaryConninfo,
             boolean restoresFromArchive,
             @Nullable Receiver receiver,
@@ -134,6 +135,7 @@ public final class SqlProbe {
                 r.getBoolean("rewindable"),
                 text(r, "sync_names"),
                 text(r, "sync_commit"),
+                r.getBoolean("async_defaults"),
                 text(r, "conninfo"),
                 r.getBoolean("archive"),
                 receiver,
@@ -221,6 +223,7 @@ public final class SqlProbe {
             current_setting('wal_log_hints') = 'on' OR current_setting('data_checksums') = 'on' AS rewindable,
             current_setting('synchronous_standby_names') AS sync_names,
             current_setting('synchronous_commit') AS sync_commit,
+            NOT r.standby AND %s AS async_defaults,
             %s AS conninfo, %s AS archive,
             w.pid AS receiver_pid, w.status AS receiver_status, w.received_tli,
             w.latest_end_lsn::text AS latest_end_lsn
@@ -228,7 +231,7 @@ public final class SqlProbe {
             CROSS JOIN pg_control_system() s CROSS JOIN pg_control_checkpoint() c
             LEFT JOIN pg_stat_wal_receiver w ON true\
         """
-                .formatted(written, replayedAll, conninfo, archive);
+                .formatted(written, replayedAll, CommitDurability.HAS_DEFAULTS, conninfo, archive);
     }
 
     private static final String SENDERS =

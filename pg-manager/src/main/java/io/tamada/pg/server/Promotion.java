@@ -17,6 +17,7 @@ import io.tamada.pg.process.CommandResult;
 import io.tamada.pg.process.Signal;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
+import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,12 +47,21 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
     private final ServerRuntimeState memory;
     private final Configuration configuration;
     private final Changes changes;
+    private final TargetTimeline target;
+
+    /// Restarts the standby without an upstream.
+    @FunctionalInterface
+    interface Restart {
+        TaskResult run() throws InterruptedException;
+    }
 
     Promotion(
             TimeSource time,
             ServerRuntimeState memory,
             Configuration configuration,
-            Changes changes) {
+            Changes changes,
+            TargetTimeline target) {
+        this.target = target;
         this.time = time;
         this.memory = memory;
         this.configuration = configuration;
@@ -59,7 +69,11 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
     }
 
     /// The timeout of the task limits how long recovery may make no progress.
-    TaskResult promote(PostgresInstance instance, PostgresTask.Promote task, TaskProgress progress)
+    TaskResult promote(
+            PostgresInstance instance,
+            PostgresTask.Promote task,
+            TaskProgress progress,
+            Restart restart)
             throws InterruptedException {
 
         TaskResult.Failed refused = prePromote(instance, progress);
@@ -76,6 +90,10 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
                 throw new InterruptedException();
             }
             new HistoryFiles(instance.data).skip(instance, task.skipped());
+            if (target.pinForPromotion(instance, task.skipped()) && !restarted(restart)) {
+                return new TaskResult.Failed(
+                        "could not restart the standby on its own timeline: not promoted", true);
+            }
             new IncompleteSegments(instance.data).beforePromotion();
             refused = order(instance, task.lease());
             if (refused != null) {
@@ -93,6 +111,14 @@ AND (wait_event ~ '^RecoveryConflict' OR wait_event_type IN ('Lock', 'BufferPin'
             }
             return new TaskResult.Failed(
                     "PostgreSQL did not respond during promotion: " + Sql.problem(e), true);
+        }
+    }
+
+    private boolean restarted(Restart restart) throws InterruptedException {
+        try {
+            return restart.run().succeeded();
+        } finally {
+            target.unpin();
         }
     }
 

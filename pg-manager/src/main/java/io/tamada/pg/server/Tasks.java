@@ -25,6 +25,7 @@ import io.tamada.pg.slot.SlotProof;
 import io.tamada.pg.slot.SlotWal;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.storage.Intent;
+import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -54,14 +55,15 @@ public final class Tasks {
             Changes changes,
             Callbacks callbacks,
             SlotProof slotProof,
-            Delivery delivery) {
+            Delivery delivery,
+            TargetTimeline target) {
         this.delivery = delivery;
         this.memory = memory;
         this.configuration = configuration;
         this.callbacks = callbacks;
         start = new ServerStart(time, memory, configuration, changes);
         stop = new ServerStop(time, memory, changes, callbacks);
-        promotion = new Promotion(time, memory, configuration, changes);
+        promotion = new Promotion(time, memory, configuration, changes, target);
         bootstrap = new Bootstrap(memory, start, stop, configuration, callbacks);
         cloning = new Cloning(memory);
         rewind = new Rewind(memory, stop, delivery);
@@ -118,7 +120,18 @@ public final class Tasks {
                     restart(instance, upstream, timeout, progress, fence);
             case PostgresTask.Promote order -> {
                 String warning = slotProof.warning();
-                TaskResult result = promotion.promote(instance, order, progress);
+                TaskResult result =
+                        promotion.promote(
+                                instance,
+                                order,
+                                progress,
+                                () ->
+                                        restart(
+                                                instance,
+                                                Upstream.none(),
+                                                instance.settings.startTimeout,
+                                                progress,
+                                                fence));
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }
             case PostgresTask.Rewind(Upstream source) -> {

@@ -1,6 +1,8 @@
 package io.tamada.pg.timeline;
 
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.archive.ArchiveCommands;
 import io.tamada.pg.archive.Spool;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The timeline history files in the WAL directory.
 ///
@@ -76,6 +79,43 @@ public final class HistoryFiles {
             newest++;
         }
         return newest;
+    }
+
+    /// Returns the timeline of a standby's last WAL. A standby fetches a history file long before
+    /// it gets any WAL of that timeline, and may never get any.
+    ///
+    /// @param end the end of its WAL
+    /// @param reported the timeline that the server last reported; 0 if unknown
+    public int timelineAt(Lsn end, int reported) {
+        int later = reported;
+        try {
+            later = reported > 0 && exists(reported + 1) ? newestWithWal() : reported;
+        } catch (IOException e) {
+            // The next probe lists the segments again.
+        }
+        TimelineHistory history = later > reported ? data.history(Timeline.of(later)) : null;
+        if (history != null
+                && !history.isEmpty()
+                && isReal(later)
+                && end.isAfter(history.last().at())) {
+            return later;
+        }
+        history = reported > 1 ? data.history(Timeline.of(reported)) : null;
+        return history == null || history.isEmpty() || !end.equals(history.last().at())
+                ? reported
+                : history.last().parent().value();
+    }
+
+    /// Returns where the history of one timeline leaves another; null if it does not contain it.
+    @Nullable Lsn forkOf(int timeline, int ancestor) {
+        TimelineHistory history = isReal(timeline) ? data.history(Timeline.of(timeline)) : null;
+        return history == null
+                ? null
+                : history.switches().stream()
+                        .filter(end -> end.parent().value() == ancestor)
+                        .map(TimelineHistory.Switch::at)
+                        .findFirst()
+                        .orElse(null);
     }
 
     /// Makes the next promotion pass over these numbers.

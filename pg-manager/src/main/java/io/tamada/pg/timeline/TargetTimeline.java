@@ -2,6 +2,7 @@ package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
@@ -9,13 +10,17 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.RecoverySettings;
 import io.tamada.pg.server.PostgresInstance;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Keeps a standby on the cluster's timelines.
 ///
@@ -42,6 +47,9 @@ public final class TargetTimeline {
 
     /// The newest history file at the last start. No file up to it is a reason to restart again.
     private volatile int considered;
+
+    /// The timeline to which the next start is pinned; 0 for none.
+    private final AtomicInteger nextStart = new AtomicInteger();
 
     // Used only by the probing thread.
     private Deadline stalledAfter;
@@ -71,6 +79,10 @@ public final class TargetTimeline {
     public RecoverySettings forStart(
             PostgresInstance instance, RecoverySettings recovery, ControlData control)
             throws IOException, InterruptedException {
+        int pinned = nextStart.getAndSet(0);
+        if (pinned != 0) {
+            return recovery.with(SETTING, Integer.toString(pinned));
+        }
         HistoryFiles files = new HistoryFiles(instance.data);
         // Received WAL is never ignored: the DCS may be older than the data.
         int own = Math.max(control.latestTimeline().value(), files.newestWithWal());
@@ -85,6 +97,38 @@ public final class TargetTimeline {
                     target);
         }
         return recovery.with(SETTING, target);
+    }
+
+    /// Prepares a standby for its promotion if it has the history file of a lost primary, but not
+    /// all WAL before that timeline. PostgreSQL would name that timeline as the parent of the new
+    /// one, with a fork point that this server never reached, and `pg_rewind` would believe it.
+    ///
+    /// @param skipped the timelines after the standby's own
+    /// @return whether it must be restarted first
+    public boolean pinForPromotion(PostgresInstance instance, List<Timeline> skipped)
+            throws SQLException {
+        HistoryFiles files = new HistoryFiles(instance.data);
+        int own = skipped.isEmpty() ? 0 : skipped.getFirst().value() - 1;
+        List<Lsn> forks =
+                skipped.stream()
+                        .flatMap(later -> Stream.ofNullable(files.forkOf(later.value(), own)))
+                        .toList();
+        if (forks.isEmpty() || pinned(instance) == own) {
+            return false;
+        }
+        Lsn end =
+                Lsn.parse(
+                        String.valueOf(
+                                instance.sql.one(
+                                        "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())")));
+        boolean lacksWal = forks.stream().anyMatch(end::isBefore);
+        nextStart.set(lacksWal ? own : 0);
+        return lacksWal;
+    }
+
+    /// Ends the effect of [#pinForPromotion] on a start that has not taken place.
+    public void unpin() {
+        nextStart.set(0);
     }
 
     /// Returns the settings for a running standby, which keeps the target that it was started with.
@@ -160,15 +204,28 @@ public final class TargetTimeline {
         int pinned = pinned(instance);
         if (pinned == 0) {
             // PostgreSQL may have chosen such a timeline already, and then never leaves it.
-            return stalledAfter.hasPassed()
-                    && IntStream.rangeClosed(Math.max(own, considered) + 1, files.newest(own))
-                            .anyMatch(t -> isForeign(t) && files.isReal(t));
+            return knowsAbandoned(files, own)
+                    || (stalledAfter.hasPassed()
+                            && IntStream.rangeClosed(
+                                            Math.max(own, considered) + 1, files.newest(own))
+                                    .anyMatch(t -> isForeign(t) && files.isReal(t)));
         }
         if (cluster.isEmpty() || cluster.higher(pinned) != null) {
             fetchInBackground(instance, pinned);
         }
         return IntStream.rangeClosed(pinned + 1, files.newest(pinned))
                 .anyMatch(t -> !isForeign(t) && files.isReal(t));
+    }
+
+    /// Whether the standby has fetched the cluster's latest history file after that of a timeline
+    /// which is not part of it.
+    private boolean knowsAbandoned(HistoryFiles files, int own) {
+        int newest = files.newest(own);
+        return newest > considered
+                && cluster.contains(newest)
+                && files.forkOf(newest, own) != null
+                && IntStream.range(own + 1, newest)
+                        .anyMatch(t -> files.isReal(t) && files.forkOf(newest, t) == null);
     }
 
     /// A pinned server does not look for new timelines in the archive.

@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// Starts the production engine on simulated hosts, and restarts it when it exits.
-final class Agents implements Supervisor {
+public final class Agents implements Supervisor {
 
     /// Rules that apply in every HA cycle and would flood the trace.
     private static final Set<String> ROUTINE =
@@ -50,7 +50,7 @@ final class Agents implements Supervisor {
     private final Set<String> stopped = new TreeSet<>();
     private BiConsumer<Machine, Decision> listener = (_, _) -> {};
 
-    Agents(World world, ClusterSetup setup, Variant variant) {
+    public Agents(World world, ClusterSetup setup, Variant variant) {
         this.world = world;
         this.setup = setup;
         this.variant = variant;

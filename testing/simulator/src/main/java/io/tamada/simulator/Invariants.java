@@ -25,11 +25,12 @@ import io.tamada.simulator.world.WorldObserver;
 import java.util.List;
 
 /// Registers all invariants of a simulated cluster.
-final class Invariants {
+public final class Invariants {
 
     private Invariants() {}
 
-    static void watch(World world, Judgement judgement, FaultInjector faults, ClusterSetup setup) {
+    public static void watch(
+            World world, Judgement judgement, FaultInjector faults, ClusterSetup setup) {
         // Invariants that check a loss precede NoConfirmedCommitLost, which forgets lost commits.
         List.<WorldObserver>of(
                         new OneWritablePrimary(judgement),

@@ -282,6 +282,7 @@ final class Lies {
                 o.upgrade(),
                 o.site(),
                 o.commitsWait(),
+                o.asynchronousDefaults(),
                 o.health(),
                 ping,
                 o.leaving(),

@@ -1,10 +1,8 @@
 package io.tamada.simulator;
 
-import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
-import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.simulator.fault.Operators;
 import io.tamada.simulator.invariant.Judgement;
@@ -91,34 +89,6 @@ final class Liveness {
                         .noneMatch(m ->
                                 m.postgres().isStreaming()
                                         && setup.tagsOf(m.name()).equals(Tags.NONE));
-    }
-
-    /// Whether the voters of a lost leader can replace it without an operator: all are running,
-    /// none has a tag, and each is on the leader's timeline and within the lag limit.
-    boolean votersCanTakeOver(Machine lost) {
-        ClusterView view = judgement.view();
-        ClusterSettings settings = Judgement.settings(view);
-        SyncState sync = view.sync().value();
-        DataDirectory led = lost.postgres().disk();
-        if (led == null
-                || !settings.replication().isSynchronous()
-                || settings.failsafe() != FailsafeMode.OFF
-                || !sync.isLeader(lost.member())
-                || sync.standbys().isEmpty()) {
-            return false;
-        }
-        long least = view.status().optime().value() - settings.maximumLagOnFailover();
-        return sync.standbys().stream()
-                .allMatch(name -> {
-                    PostgresServer voter =
-                            Objects.requireNonNull(world.machine(name.value())).postgres();
-                    DataDirectory data = voter.disk();
-                    return data != null
-                            && voter.phase() == PostgresServer.Phase.STANDBY
-                            && setup.tagsOf(name.value()).equals(Tags.NONE)
-                            && data.branch() == led.branch()
-                            && data.position() >= least;
-                });
     }
 
     /// Reinitializes members as an operator would: if neither a rewind nor the settings let them

@@ -18,7 +18,7 @@ final class MutantRun {
     /// @param seeds the number of seeds run until the mutant was caught, or in total if it survived
     record Result(Variant mutant, @Nullable Verdict caught, long seeds, double hours) {}
 
-    /// Runs all mutants; true if at least 95 % are caught.
+    /// Runs all mutants; true if none survives that is not known to be elusive.
     static boolean all(SimulatorOptions options) throws InterruptedException {
         // Start the slowest first.
         Queue<Variant> waiting =
@@ -38,7 +38,8 @@ final class MutantRun {
         }
         long caught = results.stream().filter(r -> r.caught() != null).count();
         System.out.printf(Locale.ROOT, "%d of %d mutants caught%n", caught, results.size());
-        return caught >= Math.ceil(results.size() * 0.95);
+        return results.stream()
+                .allMatch(r -> r.caught() != null || !Mutants.whyElusive(r.mutant()).isEmpty());
     }
 
     private static void work(

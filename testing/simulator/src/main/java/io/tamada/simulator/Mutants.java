@@ -37,7 +37,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Deliberately faulty engines that the invariants must catch. They test the invariants themselves.
-final class Mutants {
+public final class Mutants {
 
     private static final List<Variant> ALL = all0();
 
@@ -47,7 +47,15 @@ final class Mutants {
                     "refusal-unheard",
                     "the loop reads the leader key as well, and drops a lease that the DCS does not show as its own",
                     "follows-another-branch",
-                    "members reserve timeline numbers, so two branches rarely share one; DivergedTimelinesTest catches it");
+                    "members reserve timeline numbers, so two branches rarely share one; DivergedTimelinesTest catches it",
+                    "local-commits-wait",
+                    "random clusters have no synchronous_commit = local; SweepTest catches it",
+                    "later-timeline-is-unused",
+                    "it needs a loss just after a promotion; RelaxedRulesTest catches it",
+                    "vouches-for-less",
+                    "it needs a nofailover voter that is ahead; SweepTest catches it",
+                    "votes-with-old-position",
+                    "it needs an agent that is frozen across a loss; SweepTest catches it");
 
     private Mutants() {}
 
@@ -60,7 +68,8 @@ final class Mutants {
         return ALL;
     }
 
-    static Variant named(String name) {
+    /// @throws IllegalArgumentException if there is no such mutant
+    public static Variant named(String name) {
         return ALL.stream()
                 .filter(v -> v.name().equals(name))
                 .findFirst()
@@ -86,6 +95,7 @@ final class Mutants {
         all.addAll(PortMutants.all());
         all.addAll(TrustingMutants.all());
         all.addAll(WaitingMutants.all());
+        all.addAll(RelaxedMutants.all());
         return List.copyOf(all);
     }
 
@@ -199,7 +209,7 @@ final class Mutants {
     }
 
     private static Decision swapWithoutKey(Observation o, Decision d) {
-        if (d.rule() == Rule.SYNC_KEY
+        if (d.rule() == Rule.SYNC_NAMES
                 && !o.memory().replication().stalls().waits().isEmpty()
                 && o.postgres() instanceof LocalPostgres.Primary p) {
             for (WalSender spare : p.server().senders()) {

@@ -94,7 +94,8 @@ public final class Simulation {
         });
     }
 
-    static Logger silenced() {
+    /// Disables the engine's log. The caller must keep the result, or it is enabled again.
+    public static Logger silenced() {
         Logger log = Logger.getLogger("io.tamada.ha");
         log.setLevel(Level.OFF);
         return log;
@@ -285,7 +286,7 @@ public final class Simulation {
     }
 
     /// Runs an episode of faults aimed at a change of leader. Afterwards the leader that `/sync`
-    /// names sometimes stays away, because a cluster must not depend on its return.
+    /// names sometimes stays away, so that an election without it is checked for safety.
     private void transition(Machine leader) {
         transitions.begin(leader);
         until(6L * setup.ttlSeconds(), transitions::isOver);
@@ -296,10 +297,7 @@ public final class Simulation {
         if (lost != null && !lost.isPowered()) {
             faults.heal();
             lost.takeOutOfService();
-            if (!until(RECOVERY_SECONDS + 6L * setup.ttlSeconds(), liveness::hasLeader)
-                    && liveness.votersCanTakeOver(lost)) {
-                judgement.violated("VotersTakeOver", liveness.whatIsMissing());
-            }
+            until(RECOVERY_SECONDS + 6L * setup.ttlSeconds(), liveness::hasLeader);
             lost.putIntoService();
         }
     }

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 /// replication nor `pg_rewind` can tell the two branches apart.
 ///
 /// This takes members that do not reserve timeline numbers, such as Patroni or an earlier release.
-/// In all tests `a` is the first primary and `b` writes the branch that is lost.
+/// With `check_timeline`, a member that has followed neither cannot take over. In all tests `a` is
+/// the first primary and `b` writes the branch that is lost.
 class DivergedTimelinesTest {
 
     private static final Tags PREFERRED = new Tags(Map.of("failover_priority", 2));
@@ -58,7 +59,8 @@ class DivergedTimelinesTest {
                 Map.of("b", PREFERRED, "d", new Tags(Map.of("replicatefrom", "b")));
         return Scenario.of(
                 new WithoutIdentity(variant),
-                Scenario.setup(List.of(members), Map.of(), tags, cloneDiverged));
+                Scenario.setup(
+                        List.of(members), Map.of("check_timeline", true), tags, cloneDiverged));
     }
 
     /// `b` is partitioned during its promotion, acknowledges commits and loses power.

@@ -11,33 +11,49 @@ import org.jspecify.annotations.Nullable;
 /// @param wasPaused whether the last cycle ran in maintenance mode
 /// @param configured the settings last applied to PostgreSQL; null if they must be applied
 /// @param startedWithoutStore whether this agent started a standby because the DCS was unreachable
+/// @param dcsSinceNanos since when every cycle has reached the DCS; null if the last one has not
 public record AgentState(
         @Nullable Long firstTurnNanos,
         boolean wasPaused,
         @Nullable ClusterSettings configured,
-        boolean startedWithoutStore) {
+        boolean startedWithoutStore,
+        @Nullable Long dcsSinceNanos) {
 
-    public static final AgentState NONE = new AgentState(null, false, null, false);
+    public static final AgentState NONE = new AgentState(null, false, null, false, null);
 
     public static void beginCycle(DecisionContext d) {
         AgentState s = d.memory.agent;
         Long first = d.since(s.firstTurnNanos, true);
-        d.memory.agent = new AgentState(first, d.paused(), s.configured, s.startedWithoutStore);
+        Long dcs = d.since(s.dcsSinceNanos, d.seen.view() != null);
+        d.memory.agent =
+                new AgentState(first, d.paused(), s.configured, s.startedWithoutStore, dcs);
     }
 
     public static void configured(Memory.Draft memory, @Nullable ClusterSettings settings) {
         AgentState s = memory.agent;
         memory.agent =
-                new AgentState(s.firstTurnNanos, s.wasPaused, settings, s.startedWithoutStore);
+                new AgentState(
+                        s.firstTurnNanos,
+                        s.wasPaused,
+                        settings,
+                        s.startedWithoutStore,
+                        s.dcsSinceNanos);
     }
 
     public static void startsWithoutDcs(DecisionContext d) {
         AgentState s = d.memory.agent;
-        d.memory.agent = new AgentState(s.firstTurnNanos, s.wasPaused, s.configured, true);
+        d.memory.agent =
+                new AgentState(s.firstTurnNanos, s.wasPaused, s.configured, true, s.dcsSinceNanos);
     }
 
     /// Whether every lease and consent from before this agent's start has expired.
     public static boolean hasRunForTtl(DecisionContext d) {
         return d.hasLasted(d.memory.agent.firstTurnNanos, d.ttl());
+    }
+
+    /// Whether a member key may be missing only because of an outage of the DCS. Its member has one
+    /// ttl to write it again.
+    public static boolean keysMayReturn(DecisionContext d) {
+        return !d.hasLasted(d.memory.agent.dcsSinceNanos, d.ttl());
     }
 }

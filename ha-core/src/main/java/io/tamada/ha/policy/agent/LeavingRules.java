@@ -7,6 +7,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.leader.SteppingDown;
 import io.tamada.ha.policy.leader.SwitchoverRules;
+import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.sync.SyncStandbyRelease;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.PostgresTask.Stop;
@@ -26,6 +27,8 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
                     ? d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
                     : d.said(new Decision.Exit(Rule.LEAVE_RUNNING, 0));
         }
+        // The next primary must not wait for this member to reconnect.
+        RequestState.releasesSyncDuty(d, true);
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
             return task instanceof PostgresTask.Stop stop
                     ? stopping(stop)
@@ -37,7 +40,9 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
             return stop();
         }
         if (d.mayRelease(Rule.LEAVE_RELEASES)) {
-            return d.release(Rule.LEAVE_RELEASES, d.published());
+            return d.first(
+                    () -> FailsafeListRules.noteStop(d),
+                    () -> d.release(Rule.LEAVE_RELEASES, d.published()));
         }
         return d.said(new Decision.Exit(Rule.LEAVE, 0));
     }

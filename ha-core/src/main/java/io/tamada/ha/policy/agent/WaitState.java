@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param waiting the member is not in a steady state
 /// @param stopping the server is shutting down without a task
-/// @param unsettled this standby is not streaming on the leader's timeline
+/// @param unsettled this standby is not streaming on the leader's timeline, or this primary waits
+///   for its standbys
 /// @param nameTaken the member key belongs to another data directory
 public record WaitState(
         @Nullable Long waiting,

@@ -133,7 +133,7 @@ final class Comparison {
                     "%s has WAL on timeline %s that is not part of the cluster history"
                             .formatted(peer, on));
         }
-        if (a.watchdogFailed()) {
+        if (!Eligibility.vouches(a)) {
             return Standing.OUT.because(peer + " cannot be promoted: " + Eligibility.obstacles(a));
         }
         if (a.position().isZero()) {
@@ -151,7 +151,7 @@ final class Comparison {
                 peer + " is on timeline " + a.timeline() + ", the local timeline is " + timeline;
         if (Timelines.isAnnounced(view, a.lineage().timeline())) {
             // The keys are current, so the members that they exclude acknowledged nothing alone.
-            if (!isCandidate(peer, a)) {
+            if (!isCandidate(peer, a) || has(peer, a, Reason.DIVERGED)) {
                 return Standing.AHEAD.because(theirs + "; but it may not be promoted");
             }
         } else if (a.lineage().isKnown() && !a.hasDiverged() && wouldLoseTooMuch(a)) {
@@ -194,7 +194,7 @@ final class Comparison {
     }
 
     private boolean mayLead(MemberName peer, Answered a) {
-        return !has(peer, a, Reason.NOFAILOVER, Reason.NOT_IN_FAILSAFE);
+        return !has(peer, a, Reason.NOFAILOVER, Reason.OBSTACLE, Reason.NOT_IN_FAILSAFE);
     }
 
     private boolean isCandidate(MemberName peer, Answered a) {

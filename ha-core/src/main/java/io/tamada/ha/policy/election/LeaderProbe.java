@@ -22,8 +22,9 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
     /// The request ends this long before the lease expires.
     private static final Duration LEAD = Duration.ofMillis(100);
 
-    /// How long the result stands in for a new request. A DCS expires a lease slightly late.
-    private static final Duration VALID = Duration.ofMillis(1500);
+    /// For how many ttls the result stands in for a new request. A DCS that elects a leader of its
+    /// own grants every lease its full ttl again.
+    private static final int VALID_TTLS = 2;
 
     /// Returns the request when it is due, and records its result.
     public static @Nullable Decision decide(DecisionContext d, ClusterView view) {
@@ -39,6 +40,12 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
             ClusterState.probed(d, new LeaderProbe(last.holder(), d.seen.now(), unreachable));
         }
         return request;
+    }
+
+    /// Whether the leader has missed a renewal of its lease.
+    public static boolean isOverdue(DecisionContext d) {
+        Heartbeat last = d.memory.cluster.heartbeat();
+        return last != null && d.hasElapsed(last.firstSeenNanos(), last.ttl().dividedBy(2));
     }
 
     /// Shortens a wait so that it ends when the request is due.
@@ -75,12 +82,20 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
         LeaderProbe probe = d.memory.cluster.leaderProbe();
         Heartbeat last = d.memory.cluster.heartbeat();
         return probe != null
-                && probe.unreachable
-                && probe.leader.equals(peer)
-                && !d.hasElapsed(probe.endedNanos, VALID)
+                && wasLost(d, peer)
                 && last != null
                 && last.holder().equals(peer)
                 && last.vanishedNanos() != null
                 && probe.endedNanos - last.firstSeenNanos() > 0;
+    }
+
+    /// Whether this peer has lately been unreachable as the leader, and has no member key since.
+    public static boolean wasLost(DecisionContext d, MemberName peer) {
+        LeaderProbe probe = d.memory.cluster.leaderProbe();
+        return probe != null
+                && probe.unreachable
+                && probe.leader.equals(peer)
+                && !d.hasElapsed(probe.endedNanos, d.ttl().multipliedBy(VALID_TTLS))
+                && d.seen.viewOrEmpty().member(peer) == null;
     }
 }

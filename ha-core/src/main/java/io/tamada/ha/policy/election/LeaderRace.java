@@ -23,6 +23,7 @@ import io.tamada.ha.policy.lease.Votes;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -176,7 +177,14 @@ record LeaderRace(
         if (peer == null) {
             return d.pass("the requested candidate " + target + " does not exist");
         }
-        Decision question = d.askMissing(Rule.ASK_CANDIDATE, Set.of(peer));
+        // A candidate without a key is probably lost. The timeouts of all lost members run
+        // together,
+        // or they would outlast this member's own key.
+        Set<Peer> asked = new LinkedHashSet<>(List.of(peer));
+        if (view.member(target) == null) {
+            asked.addAll(racePeers());
+        }
+        Decision question = d.askMissing(Rule.ASK_CANDIDATE, asked);
         if (question != null) {
             return question;
         }
@@ -286,6 +294,10 @@ record LeaderRace(
         }
         if (!d.notYet(Rule.WIN_RACE)) {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
+        }
+        Decision question = Votes.askListed(d, d.storedView());
+        if (question != null) {
+            return question;
         }
         ElectionState.winsUnder(d, view.failover() == null ? null : view.failover().revision());
         Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);

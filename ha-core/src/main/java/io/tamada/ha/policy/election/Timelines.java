@@ -113,6 +113,22 @@ public final class Timelines {
         return ofLeader(view).excludes(lineage, end);
     }
 
+    /// Whether the leader's lineage proves that it has all WAL of this standby. That saves two
+    /// logins to the leader, which commits may be waiting for.
+    public static boolean isOnLeadersBranch(
+            ClusterView view, Lineage mine, LocalPostgres.Standby standby) {
+        Lineage leaders = ofLeader(view);
+        if (!mine.isKnown()
+                || standby.isReplayingOwn()
+                || mine.timeline() != number(standby.timeline())) {
+            return false;
+        }
+        Lineage.Promotion last = mine.promotions().getLast();
+        return (last.id() != 0 || last.timeline().equals(Timeline.FIRST))
+                && leaders.promotions().contains(last)
+                && !leaders.excludes(mine, standby.position());
+    }
+
     /// Whether the local data and the leader's use one timeline number for different promotions.
     /// One of them was elected while the DCS did not know of the other, so either may have
     /// acknowledged commits.

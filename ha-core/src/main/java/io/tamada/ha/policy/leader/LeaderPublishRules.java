@@ -17,6 +17,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.OutdatedDcs;
 import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.slots.LostSlots;
+import io.tamada.ha.policy.sync.AcknowledgedWal;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -40,7 +41,14 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
             return d.overwrite(Rule.PUBLISH_HISTORY, new DcsEntry.History(history));
         }
         ClusterStatus own = status();
-        ClusterStatus status = own == null ? null : Sites.withCurrent(own, d.seen.site());
+        Lsn acknowledged =
+                d.seen.postgres() instanceof LocalPostgres.Primary p
+                        ? AcknowledgedWal.end(d, view, p)
+                        : null;
+        ClusterStatus status =
+                own == null
+                        ? null
+                        : Sites.withCurrent(own, d.seen.site()).withAcknowledged(acknowledged);
         if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
             return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));
         }
@@ -93,7 +101,15 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         List<TimelineHistory.Switch> lines = new ArrayList<>();
         for (TimelineHistory.Switch line : local.switches()) {
             boolean newest = line.equals(local.last());
-            TimelineHistory.Switch known = known(stored, line);
+            // An abandoned timeline may have begun at the same position as this member's.
+            TimelineHistory.Switch known =
+                    newest
+                                    && hasJustBegun()
+                                    && stored != null
+                                    && !stored.isEmpty()
+                                    && !d.me().value().equals(stored.last().newLeader())
+                            ? null
+                            : known(stored, line);
             String time = known != null && known.time() != null ? known.time() : line.time();
             if (time == null && newest) {
                 time = WHEN.format(d.seen.wall().atOffset(ZoneOffset.UTC));
@@ -106,6 +122,11 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         int most = d.seen.settings().maxTimelinesHistory();
         int dropped = most > 0 ? Math.max(0, lines.size() - most) : 0;
         return new TimelineHistory(lines.subList(dropped, lines.size()));
+    }
+
+    private boolean hasJustBegun() {
+        ClusterStatus.Reservation reservation = view.status().reservation();
+        return reservation != null && reservation.member().equals(d.me());
     }
 
     private static TimelineHistory.@Nullable Switch known(

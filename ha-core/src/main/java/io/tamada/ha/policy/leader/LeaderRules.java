@@ -5,10 +5,12 @@ import static io.tamada.ha.policy.leader.SteppingDown.Why.FAILED_POSTGRES;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.Precondition;
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Revision;
+import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
@@ -19,6 +21,7 @@ import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.agent.CommonRules;
+import io.tamada.ha.policy.agent.WaitState;
 import io.tamada.ha.policy.election.ElectionRules;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.Timelines;
@@ -44,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) {
 
     private static final Duration SOON = Duration.ofMillis(500);
+    private static final Duration VERY_SOON = Duration.ofMillis(100);
+    private static final Duration USUAL_CONFIRMATION = Duration.ofSeconds(2);
     private static final Duration PROMOTE_LIMIT = Duration.ofSeconds(60);
 
     /// After this many failed attempts the lease is released. The server is stopped first, because
@@ -76,7 +81,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         SteppingDown.end(d);
         return d.firstIfAny(
                 () -> guarded(d),
-                () -> StorageRules.handOver(d, view, p.position()),
+                () -> StorageRules.handOver(d, view),
                 () -> SwitchoverRules.decide(d, view, p.position()));
     }
 
@@ -195,7 +200,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     // ---- starting or unresponsive
 
     private Decision starting(LocalPostgres.Starting starting) {
-        Decision storage = StorageRules.handOver(d, view, view.status().optime());
+        Decision storage = StorageRules.handOver(d, view);
         if (storage != null) {
             return storage;
         }
@@ -227,7 +232,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                         : SOON;
         boolean promotes = !u.wasPrimary() && !d.standbyCluster();
         return d.first(
-                () -> StorageRules.handOver(d, view, view.status().optime()),
+                () -> StorageRules.handOver(d, view),
                 () -> u.wasPrimary() ? guarded(d) : null,
                 () -> promotes ? StalledPromotion.decide(d, view, u.elapsed()) : null,
                 () -> SwitchoverRules.decide(d, view, view.status().optime()),
@@ -237,7 +242,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     /// @param orRestart whether to restart instead of waiting if no member can take over
     public static Decision failOver(
             DecisionContext d, ClusterView view, Rule rule, boolean orRestart) {
-        return switch (SuccessionRules.anyNear(d, view, view.status().optime())) {
+        return switch (SuccessionRules.anyNear(d, view)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> stepDown(d, FAILED_POSTGRES, rule);
             case SuccessionRules.Answer.No(String reason) when !orRestart ->
@@ -281,12 +286,29 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         SyncRules sync = new SyncRules(d, view);
         SyncStep next = sync.next(p);
-        // Run the next cycle sooner while confirmations are pending.
-        boolean unsettled = !p.checkpointed() || !(next instanceof SyncStep.Settled);
+        LeaderPublishRules publish = new LeaderPublishRules(d, view);
+        // A synchronous standby is no successor unless it is in the failsafe list.
+        Eligibility rules = Eligibility.of(view, d.seen.settings());
+        boolean unlisted =
+                next instanceof SyncStep.WriteKey(SyncState state)
+                        && state.standbys().stream().anyMatch(rules::isOutOfFailsafe);
         return d.first(
+                () -> unlisted ? publish.decide() : null,
                 () -> sync.decide(next),
-                new LeaderPublishRules(d, view)::decide,
-                () -> d.holdFor(unsettled ? Duration.ofSeconds(1) : d.loopWait(), Rule.LEADS));
+                publish::decide,
+                () -> d.holdFor(nextCycleDelay(p, next), Rule.LEADS));
+    }
+
+    /// Commits may be blocked until a pending confirmation has been seen.
+    private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
+        boolean awaits = next instanceof SyncStep.Await;
+        WaitState.settles(d, !awaits);
+        if (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION)) {
+            return VERY_SOON;
+        }
+        return p.checkpointed() && next instanceof SyncStep.Settled
+                ? d.loopWait()
+                : Duration.ofSeconds(1);
     }
 
     /// Clears the request under which this member acquired the lease, but not a newer one.

@@ -34,8 +34,7 @@ public final class StalledPromotion {
                 || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
             return null;
         }
-        return switch (SuccessionRules.anyNear(
-                d, withCandidates(d, view), view.status().optime())) {
+        return switch (SuccessionRules.anyNear(d, withCandidates(d, view))) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.No(String reason) ->
                     d.pass(

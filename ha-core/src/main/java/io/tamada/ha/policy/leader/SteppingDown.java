@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.lease.FailsafeListRules;
 import io.tamada.ha.policy.recovery.RewindState;
 import java.time.Duration;
 import java.util.Objects;
@@ -57,6 +58,10 @@ public record SteppingDown(
 
     /// Releases the lease.
     public static Decision release(DecisionContext d, Rule rule, @Nullable Lsn position) {
+        Decision note = FailsafeListRules.noteStop(d);
+        if (note != null) {
+            return note;
+        }
         SteppingDown s = Objects.requireNonNull(d.memory.steppingDown);
         d.memory.steppingDown =
                 new SteppingDown(

@@ -1,17 +1,23 @@
 package io.tamada.ha.policy.leader;
 
+import io.tamada.ha.health.Eligibility;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.sync.AcknowledgedWal;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Determines whether another member can take over from this leader now.
@@ -55,22 +61,50 @@ public final class SuccessionRules {
                             ? "no other member may be promoted"
                             : only + " may not be promoted");
         }
-        Decision question = d.askMissing(Rule.ASK_SUCCESSORS, peers);
+        boolean needsVotes = only == null && Candidates.quorumActive(d, view);
+        List<Peer> voters =
+                Candidates.members(d.me(), view).values().stream()
+                        .filter(p ->
+                                needsVotes
+                                        && !p.name().equals(except)
+                                        && view.sync().value().lists(p.name()))
+                        .toList();
+        Decision question =
+                d.askMissing(
+                        Rule.ASK_SUCCESSORS,
+                        Stream.concat(peers.stream(), voters.stream()).toList());
         if (question != null) {
             return new Answer.Ask(question);
         }
         List<MemberName> good = Candidates.successors(d, view, peers, mine, atLeast);
-        int needed =
-                only == null && Candidates.quorumActive(d, view)
-                        ? view.sync().value().quorum() + 1
-                        : 1;
-        return good.size() >= needed
+        return !good.isEmpty()
+                        && (!needsVotes
+                                || votes(d, voters, good.getFirst(), atLeast)
+                                        > view.sync().value().quorum())
                 ? new Answer.Yes(good)
                 : new Answer.No("no healthy candidate has enough WAL");
     }
 
-    /// Looks for any member that is within the lag limit of this position.
-    public static Answer anyNear(DecisionContext d, ClusterView view, Lsn mine) {
+    /// Counts the voters that would confirm the best candidate, whether or not they may lead.
+    private static long votes(
+            DecisionContext d, List<Peer> voters, MemberName best, @Nullable Lsn atLeast) {
+        Lsn most = d.answerOf(best) instanceof PeerAnswer.Answered a ? a.position() : Lsn.ZERO;
+        return voters.stream()
+                .filter(voter ->
+                        d.answerOf(voter.name()) instanceof PeerAnswer.Answered a
+                                && Eligibility.vouches(a)
+                                && !a.position().isAfter(most)
+                                && (atLeast == null || !a.position().isBefore(atLeast)))
+                .count();
+    }
+
+    /// Looks for any member that can replace this leader after a failure: one within the lag limit
+    /// of the commits that it may have acknowledged.
+    public static Answer anyNear(DecisionContext d, ClusterView view) {
+        Lsn mine =
+                d.seen.postgres() instanceof LocalPostgres.Primary p
+                        ? Objects.requireNonNullElse(AcknowledgedWal.end(d, view, p), p.position())
+                        : Eligibility.of(view, d.seen.settings()).position();
         return ask(d, view, null, null, false, mine, null);
     }
 

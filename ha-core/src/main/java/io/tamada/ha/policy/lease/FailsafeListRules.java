@@ -13,7 +13,10 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.election.Candidates;
+import io.tamada.ha.policy.election.LeaderProbe;
+import io.tamada.ha.policy.sync.AbsentStandbys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// unknown result, from any leader. It also proves that the lease was requested under the list that
 /// is still in effect.
 public final class FailsafeListRules {
+
+    /// A fragment of the member's URL, which Patroni and earlier releases ignore.
+    private static final String STOPPED = "#stopped";
 
     private FailsafeListRules() {}
 
@@ -57,6 +63,36 @@ public final class FailsafeListRules {
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
 
+    /// Notes in the list that this leader has stopped its server, before it releases the lease. The
+    /// others then know that it does not run by their consent, although it no longer responds. It
+    /// can do so again only under a list that it has written since, which removes the note.
+    ///
+    /// @return null if the lease may be released
+    public static @Nullable Decision noteStop(DecisionContext d) {
+        ClusterView view = d.seen.viewOrEmpty();
+        FailsafeList stored = view.failsafe().value();
+        String url = stored.members().get(d.me());
+        boolean stopped = !d.seen.postgres().isUp() || d.shutdown() != null;
+        if (url == null
+                || !stopped
+                || hasStopped(stored, d.me())
+                || !isInForce(d, stored)
+                || !d.notYet(Rule.NOTE_STOP_IN_FAILSAFE)) {
+            return null;
+        }
+        FailsafeListState.disowns(d);
+        LeaseState.primaryIsGone(d);
+        Map<MemberName, String> members = new TreeMap<>(stored.members());
+        members.put(d.me(), url + STOPPED);
+        var list = new DcsEntry.Failsafe(new FailsafeList(members, stored.promise()));
+        return d.write(
+                Rule.NOTE_STOP_IN_FAILSAFE, list, Precondition.at(view.failsafe().revision()));
+    }
+
+    static boolean hasStopped(FailsafeList list, MemberName name) {
+        return list.members().getOrDefault(name, "").endsWith(STOPPED);
+    }
+
     /// Updates the list in every HA cycle to match the members and the configured mode.
     public static @Nullable Decision keep(DecisionContext d, ClusterView view) {
         FailsafeList stored = view.failsafe().value();
@@ -78,11 +114,21 @@ public final class FailsafeListRules {
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
 
-    /// Returns the list of this member and all members in the view that have a REST API URL.
+    /// Returns the list of this member and all members in the view that have a REST API URL. A
+    /// member stays without a key while that may be due to the DCS, or while commits depend on it.
     static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
         FailsafeList stored = view.failsafe().value();
+        stored.members()
+                .forEach((name, url) -> {
+                    if (view.member(name) == null
+                            && !LeaderProbe.wasLost(d, name)
+                            && (AgentState.keysMayReturn(d)
+                                    || AbsentStandbys.stillAcknowledges(d, view, name))) {
+                        members.put(name, url);
+                    }
+                });
         if (!stored.isEmpty()
                 && view.status().reservation() != null
                 && d.seen.postgres().mayAcceptWrites()) {
@@ -101,6 +147,9 @@ public final class FailsafeListRules {
 
     private static boolean votes(DecisionContext d, ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
-        return name.equals(d.me()) || (member != null && member.software() != null);
+        return name.equals(d.me())
+                || (member == null
+                        ? view.failsafe().value().needsVotes()
+                        : member.software() != null);
     }
 }

@@ -38,4 +38,10 @@ public record FailsafeListState(
         FailsafeListState s = d.memory.failsafeList;
         d.memory.failsafeList = new FailsafeListState(s.listIsOurs, s.listInDoubt, list);
     }
+
+    /// The leader must write the list again before it relies on it.
+    static void disowns(DecisionContext d) {
+        FailsafeListState s = d.memory.failsafeList;
+        d.memory.failsafeList = new FailsafeListState(false, s.listInDoubt, s.listWhenAsked);
+    }
 }

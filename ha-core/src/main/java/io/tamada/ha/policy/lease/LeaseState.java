@@ -5,6 +5,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.StoreAnswer;
+import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,18 @@ public record LeaseState(
                 d.seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                         && (d.anotherLeads(view)
                                 || (lease != null && lease.edgeNanos() - s.consentUntilNanos >= 0));
-        if (ended || d.seen.leaseRefused()) {
+        if (!isWritable(d)) {
+            primaryIsGone(d);
+        } else if (ended || d.seen.leaseRefused()) {
             lasts(d, 0, s.graceUntilNanos);
         }
+    }
+
+    /// Whether the server accepts writes, or a task is about to make it do so.
+    static boolean isWritable(DecisionContext d) {
+        return d.seen.postgres().mayAcceptWrites()
+                || d.seen.runs(PostgresTask.StartPrimary.class)
+                || d.seen.runs(PostgresTask.Promote.class);
     }
 
     public static void update(DecisionContext d, ClusterView view) {
@@ -89,7 +99,8 @@ public record LeaseState(
         lasts(d, d.memory.lease.consentUntilNanos, 0);
     }
 
-    /// Consent and grace applied to a primary, which is no longer running.
+    /// Consent and grace applied to a primary, which is no longer running. Their end must not keep
+    /// shortening the timeouts of its requests.
     static void primaryIsGone(DecisionContext d) {
         lasts(d, 0, 0);
     }

@@ -35,10 +35,7 @@ public record OutageRules(DecisionContext d, String problem) {
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     public Decision decide() {
-        boolean writable =
-                d.seen.postgres().mayAcceptWrites()
-                        || d.seen.runs(PostgresTask.StartPrimary.class)
-                        || d.seen.runs(PostgresTask.Promote.class);
+        boolean writable = LeaseState.isWritable(d);
         if (!writable) {
             LeaseState.primaryIsGone(d);
         }

@@ -65,12 +65,36 @@ public final class Votes {
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.ttl()).toNanos();
     }
 
-    /// Whether all other members in the list responded in this HA cycle as standbys.
+    /// Whether all other members in the list responded in this HA cycle as standbys, or stopped
+    /// their server when they last held the lease.
     public static boolean allOthersFollow(DecisionContext d, ClusterView view) {
-        return view.failsafe().value().members().keySet().stream()
+        FailsafeList list = view.failsafe().value();
+        return list.members().keySet().stream()
                 .filter(name -> !name.equals(d.me()))
                 .allMatch(name ->
-                        d.answerOf(name) instanceof PeerAnswer.Answered a && a.inRecovery());
+                        d.answerOf(name) instanceof PeerAnswer.Answered a
+                                ? a.inRecovery()
+                                : FailsafeListRules.hasStopped(list, name));
+    }
+
+    /// After a leader has noted its stop, answers take the place of votes, which agents that have
+    /// just started cannot give.
+    ///
+    /// @return null if there is no such note, or the other members have been asked
+    public static @Nullable Decision askListed(DecisionContext d, ClusterView view) {
+        FailsafeList list = view.failsafe().value();
+        if (!list.needsVotes()
+                || list.members().keySet().stream()
+                        .noneMatch(name -> FailsafeListRules.hasStopped(list, name))) {
+            return null;
+        }
+        return d.askMissing(
+                Rule.ASK_FAILSAFE_MEMBERS,
+                Candidates.allKnownPeers(d, view).values().stream()
+                        .filter(p ->
+                                list.includes(p.name())
+                                        && !FailsafeListRules.hasStopped(list, p.name()))
+                        .toList());
     }
 
     /// The override for a permanently lost majority: an operator turned failsafe mode off and

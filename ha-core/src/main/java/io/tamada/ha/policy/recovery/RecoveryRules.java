@@ -167,7 +167,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// With `primary_start_timeout: 0`, or if the server keeps crashing, a healthy member takes
     /// over immediately.
     private @Nullable Decision handOver() {
-        return switch (SuccessionRules.anyNear(d, view, view.status().optime())) {
+        return switch (SuccessionRules.anyNear(d, view)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
                 SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);

@@ -1,6 +1,7 @@
 package io.tamada.ha.policy.recovery;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
@@ -9,6 +10,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Rule;
+import io.tamada.ha.policy.election.LeaderProbe;
 import io.tamada.ha.policy.election.Origins;
 import io.tamada.ha.policy.election.Timelines;
 import io.tamada.ha.policy.standby.Upstreams;
@@ -76,6 +78,17 @@ public final class RewindRules {
             RewindState.found(d, new RewindState.Needed(reason, false));
             return null;
         }
+        if (source instanceof Upstream.Member
+                && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
+            if (Timelines.isOnLeadersBranch(view, d.seen.data().lineage(), standby)) {
+                RewindState.found(d, new RewindState.NotNeeded());
+                return null;
+            }
+            if (LeaderProbe.isOverdue(d)) {
+                // A login to a lost host would block this member during the election.
+                return d.pass(UNDECIDED + "the leader has stopped renewing its lease");
+            }
+        }
         if (!source.equals(d.seen.evidence().compared())) {
             return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }
@@ -100,7 +113,7 @@ public final class RewindRules {
         d.because(UNDECIDED + problem);
         Long since = d.memory.waits.waiting();
         Duration again = d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON;
-        return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION)
+        return d.seen.postgres().isUp() || d.hasLasted(since, PROMOTION) || LeaderProbe.isOverdue(d)
                 ? null
                 : d.holdFor(again, Rule.DIVERGENCE_UNKNOWN, problem);
     }

@@ -1,7 +1,6 @@
 package io.tamada.ha.policy.recovery;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.DecisionContext;
@@ -37,14 +36,12 @@ public final class StorageRules {
 
     /// Hands over as soon as another member can take over. Until then the leader keeps running,
     /// because its storage may still serve reads and some writes.
-    ///
-    /// @param mine the leader's position, against which a candidate's lag is measured
-    public static @Nullable Decision handOver(DecisionContext d, ClusterView view, Lsn mine) {
+    public static @Nullable Decision handOver(DecisionContext d, ClusterView view) {
         StorageFault fault = fault(d);
         if (fault == null || !d.permits(Rule.HAND_OVER_STORAGE)) {
             return null;
         }
-        return switch (SuccessionRules.anyNear(d, view, mine)) {
+        return switch (SuccessionRules.anyNear(d, view)) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
             case SuccessionRules.Answer.Yes _ -> {
                 SteppingDown.begin(d, SteppingDown.Why.FAILED_POSTGRES);

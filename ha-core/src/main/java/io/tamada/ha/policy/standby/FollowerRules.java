@@ -92,10 +92,13 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         }
         if (!wanted.equals(standby.upstream())) {
             return isUncompared(d, wanted)
-                    ? d.holdFor(
-                            SOON,
-                            Rule.DIVERGENCE_UNKNOWN,
-                            "timelines must be compared before streaming starts")
+                    ? d.first(
+                            () -> LeaderProbe.decide(d, view),
+                            () ->
+                                    d.holdFor(
+                                            LeaderProbe.limit(d, SOON),
+                                            Rule.DIVERGENCE_UNKNOWN,
+                                            "timelines must be compared before streaming starts"))
                     : repoint(d, wanted);
         }
         if (standby.replayPaused()

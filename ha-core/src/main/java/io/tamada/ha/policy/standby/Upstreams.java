@@ -2,6 +2,7 @@ package io.tamada.ha.policy.standby;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Sites;
@@ -41,8 +42,15 @@ public final class Upstreams {
         if (relay != null && !hasDiverged(view, relay)) {
             return ofMember(relay);
         }
-        return leader == null || leader.equals(d.me())
-                ? Upstream.none()
+        if (leader == null || leader.equals(d.me())) {
+            return Upstream.none();
+        }
+        // After an outage of the DCS the leader key returns before the leader's member key.
+        return view.member(leader) == null
+                        && d.seen.postgres() instanceof LocalPostgres.Standby standby
+                        && standby.upstream() instanceof Upstream.Member present
+                        && present.name().equals(leader)
+                ? present
                 : ofMember(view.member(leader));
     }
 

@@ -10,6 +10,9 @@ import java.util.TreeSet;
 /// Invariant: every name in `/sync` is in `synchronous_standby_names` and has confirmed. A standby
 /// is therefore added to the setting before the key, and removed from the key before the setting.
 /// After a crash between two steps, every promotable member is still synchronous.
+///
+/// A standby that is replaced stays in both until its successor has confirmed, so that the key
+/// always names a member that can take over.
 public final class PriorityPlanner {
 
     private PriorityPlanner() {}
@@ -31,27 +34,24 @@ public final class PriorityPlanner {
             return new SyncStep.WriteKey(SyncState.of(me, Set.of(), 0));
         }
         Set<MemberName> voters = key.standbys();
-        if (picked.equals(voters) && !voters.equals(confirmed)) {
-            return new SyncStep.WriteKey(SyncState.of(me, confirmed, 0));
-        }
-        if (strict && picked.isEmpty()) {
+        if (picked.isEmpty() && strict) {
             String names = SyncNames.format(false, Math.max(1, voters.size()), voters);
             return isAlready(running, names)
                     ? new SyncStep.Lacking()
                     : new SyncStep.SetNames(names);
         }
-        Set<MemberName> common = new TreeSet<>(voters);
-        common.retainAll(confirmed);
-        if (!common.equals(voters)) {
-            return new SyncStep.WriteKey(SyncState.of(me, common, 0));
+        // A quorum left over from quorum mode would make a candidate wait for votes.
+        boolean outdated = !confirmed.equals(voters) || key.quorum() > 0;
+        if (outdated
+                && (confirmed.equals(picked)
+                        || (!confirmed.isEmpty() && confirmed.containsAll(voters)))) {
+            return new SyncStep.WriteKey(SyncState.of(me, confirmed, 0));
         }
-        String names = SyncNames.format(false, picked.size(), picked);
+        Set<MemberName> awaited = new TreeSet<>(voters);
+        awaited.addAll(picked);
+        String names = SyncNames.format(false, awaited.size(), awaited);
         if (!isAlready(running, names)) {
             return new SyncStep.SetNames(names);
-        }
-        // A quorum left over from quorum mode would make a candidate wait for votes.
-        if (!confirmed.isEmpty() && (!confirmed.equals(common) || key.quorum() > 0)) {
-            return new SyncStep.WriteKey(SyncState.of(me, confirmed, 0));
         }
         return confirmed.equals(picked)
                 ? new SyncStep.Settled()

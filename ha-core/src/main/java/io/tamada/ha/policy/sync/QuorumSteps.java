@@ -5,6 +5,8 @@ import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the next step of quorum mode that is safe now, from the plan of [QuorumPlanner].
@@ -27,6 +29,10 @@ public record QuorumSteps(
                     ? new SyncStep.Lacking()
                     : new SyncStep.SetNames(names);
         }
+        SyncStep widened = widen();
+        if (widened != null) {
+            return widened;
+        }
         int confirmed = candidates.confirmed().size();
         var input =
                 new QuorumPlanner.Input(
@@ -47,6 +53,25 @@ public record QuorumSteps(
             }
         }
         return steps.isEmpty() ? atRest() : await();
+    }
+
+    /// Adds standbys before the absent ones leave. In the other order, commits would wait for fewer
+    /// standbys in between, or for none.
+    private @Nullable SyncStep widen() {
+        SortedSet<MemberName> all = running.members();
+        long present = all.stream().filter(candidates.active()::contains).count();
+        int number = Math.min(running.number(), all.size());
+        if (!key.isLeader(me)
+                || present >= Math.min(number, mode.wanted())
+                || !all.addAll(candidates.active())) {
+            return null;
+        }
+        SortedSet<MemberName> voters = new TreeSet<>(key.standbys());
+        if (!voters.isEmpty() && voters.addAll(all)) {
+            return new SyncStep.WriteKey(
+                    SyncState.of(me, voters, key.quorum() + voters.size() - key.standbys().size()));
+        }
+        return possible(new QuorumPlanner.Step.Names(number, all));
     }
 
     /// The plan has no more steps.
@@ -90,11 +115,27 @@ public record QuorumSteps(
         int least =
                 QuorumPlanner.leastQuorum(me, key, wanted.standbys(), candidates.memory().ready());
         int quorum = Math.max(wanted.quorum(), least);
+        // A quorum that is larger than it will be in the end makes an election need more survivors.
+        int size = wanted.standbys().size();
+        int number = Math.min(mode.wanted(), candidates.active().size());
+        int enough = size - Math.min(Math.min(number, size), key.standbys().size() - key.quorum());
+        if (quorum > enough && key.isLeader(me) && !key.standbys().isEmpty()) {
+            if (least <= enough && isSafe(SyncState.of(me, wanted.standbys(), enough))) {
+                quorum = enough;
+            } else if (key.standbys().containsAll(wanted.standbys())) {
+                return null;
+            }
+        }
         boolean possible = quorum == 0 || quorum < wanted.standbys().size();
         SyncState covering =
                 possible && wanted.leader() != null
                         ? SyncState.of(wanted.leader(), wanted.standbys(), quorum)
                         : key;
-        return covering.equals(key) ? null : new SyncStep.WriteKey(covering);
+        return covering.equals(key) || !isSafe(covering) ? null : new SyncStep.WriteKey(covering);
+    }
+
+    private boolean isSafe(SyncState state) {
+        SortedSet<MemberName> named = running.members();
+        return QuorumPlanner.isSafe(me, state, Math.min(running.number(), named.size()), named);
     }
 }

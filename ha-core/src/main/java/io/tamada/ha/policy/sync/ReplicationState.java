@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.Objects;
 
 /// What the primary's WAL senders have shown about its synchronous standbys.
-public record ReplicationState(SyncMemory sync, SenderMemory senders, Stalls stalls) {
+public record ReplicationState(
+        SyncMemory sync, SenderMemory senders, Stalls stalls, Streams streams) {
 
     public static final ReplicationState NONE =
-            new ReplicationState(SyncMemory.UNKNOWN, SenderMemory.NONE, Stalls.NONE);
+            new ReplicationState(SyncMemory.UNKNOWN, SenderMemory.NONE);
 
     public ReplicationState(SyncMemory sync, SenderMemory senders) {
-        this(sync, senders, Stalls.NONE);
+        this(sync, senders, Stalls.NONE, Streams.NONE);
     }
 
     public ReplicationState {
-        // Journals of earlier releases do not have this.
+        // Journals of earlier releases do not have these.
         stalls = Objects.requireNonNullElse(stalls, Stalls.NONE);
+        streams = Objects.requireNonNullElse(streams, Streams.NONE);
     }
 
     public static void update(DecisionContext d, ClusterView view) {
@@ -29,21 +31,20 @@ public record ReplicationState(SyncMemory sync, SenderMemory senders, Stalls sta
                 new ReplicationState(
                         s.sync,
                         senders,
-                        d.seen.postgres() instanceof LocalPostgres.Primary
-                                ? s.stalls
-                                : Stalls.NONE);
+                        d.seen.postgres() instanceof LocalPostgres.Primary ? s.stalls : Stalls.NONE,
+                        s.streams.seeing(d));
     }
 
     static void confirmed(DecisionContext d, SyncMemory sync) {
-        d.memory.replication =
-                new ReplicationState(
-                        sync, d.memory.replication.senders, d.memory.replication.stalls);
+        ReplicationState s = d.memory.replication;
+        d.memory.replication = new ReplicationState(sync, s.senders, s.stalls, s.streams);
     }
 
     static Stalls stalls(DecisionContext d, Lsn primary, List<SyncCandidates.Row> rows) {
         ReplicationState s = d.memory.replication;
         d.memory.replication =
-                new ReplicationState(s.sync, s.senders, s.stalls.seeing(d, primary, rows));
+                new ReplicationState(
+                        s.sync, s.senders, s.stalls.seeing(d, primary, rows), s.streams);
         return d.memory.replication.stalls;
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.sync.SyncCandidates.Row;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,21 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 : row.position().isBefore(stall.needed) ? Standing.STALLED : Standing.RECOVERING;
     }
 
+    /// Puts the replaced standbys last. One that has caught up is not held down in favor of members
+    /// that may not be promoted.
+    List<Row> ordered(List<Row> rows) {
+        boolean holdDown =
+                rows.stream()
+                        .anyMatch(
+                                row -> standing(row) == Standing.SOUND && !row.tags().noFailover());
+        return rows.stream()
+                .sorted(
+                        Comparator.comparing((Row row) -> standing(row) == Standing.STALLED)
+                                .thenComparing(
+                                        row -> holdDown && standing(row) == Standing.RECOVERING))
+                .toList();
+    }
+
     /// Returns the state after this observation.
     ///
     /// @param rows the eligible standbys
@@ -64,10 +80,15 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 last.remove(row.name());
             }
         }
-        List<Row> spares = rows.stream().filter(row -> !row.isSynchronous()).toList();
+        // During a replacement commits wait for both standbys, and either may be the one that
+        // stays.
+        boolean replacing =
+                rows.stream().filter(row -> row.syncState().equals("sync")).count()
+                        > d.seen.settings().replication().wanted();
+        List<Row> spares = rows.stream().filter(row -> replacing || !row.isSynchronous()).toList();
         for (Row row : rows) {
             if (!row.isSynchronous()
-                    || !d.seen.commitsWait()
+                    || !(replacing ? standing(row) != Standing.STALLED : d.seen.commitsWait())
                     || spares.stream()
                             .noneMatch(spare -> spare.position().isAfter(row.position()))) {
                 continue;

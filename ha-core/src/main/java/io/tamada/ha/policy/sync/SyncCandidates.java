@@ -9,7 +9,9 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.agent.AgentState;
 import io.tamada.ha.policy.standby.Upstreams;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +48,15 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         SiteOrder sites = SiteOrder.of(d);
         List<Row> eligible = withinLag(d, p, sites.apply(rows(d, view, p)));
         Stalls stalls = ReplicationState.stalls(d, p.position(), eligible);
-        List<Row> rows = eligible.stream().sorted(Comparator.comparing(stalls::standing)).toList();
+        List<Row> rows = new ArrayList<>(stalls.ordered(eligible));
+        List<Row> unreported = unreported(d, view, p);
         // A quorum takes further standbys only if they can be promoted. The fastest ones
         // acknowledge, so it takes none from outside the preferred sites.
 
         Set<MemberName> active = new TreeSet<>();
+        if (AgentState.keysMayReturn(d)) {
+            unreported.forEach(row -> active.add(row.name()));
+        }
         for (Row row : rows) {
             if (active.size() < wanted
                     || (quorum
@@ -59,6 +66,13 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 active.add(row.name());
             }
         }
+        // A standby whose agent is gone cannot be promoted, so it only stays if it is needed.
+        for (Row row : unreported) {
+            if (active.size() < wanted) {
+                active.add(row.name());
+            }
+        }
+        rows.addAll(unreported);
         SyncMemory memory = remembered(d, view, p, rows, quorum);
         Set<MemberName> confirmed = new TreeSet<>(memory.ready());
         confirmed.retainAll(active);
@@ -96,6 +110,36 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         // A member that is configured to stream from one of these will leave this primary.
         rows.values().removeIf(row -> !Collections.disjoint(streaming, sources(view, row)));
         return sorted(rows);
+    }
+
+    /// Returns the synchronous standbys that acknowledge commits, although no member key reports
+    /// that they run.
+    private static List<Row> unreported(
+            DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
+        List<Row> rows = new ArrayList<>();
+        for (MemberName name : view.sync().value().standbys()) {
+            MemberStatus member = view.member(name);
+            if ((member == null || (!member.isRunning() && !member.tags().noSync()))
+                    && AbsentStandbys.stillAcknowledges(d, view, name)
+                    && !ApplicationNameConflicts.excluded(d, view).contains(name)) {
+                p.server().senders().stream()
+                        .filter(s ->
+                                s.isStreaming()
+                                        && s.applicationName().equalsIgnoreCase(name.value()))
+                        .findFirst()
+                        .ifPresent(s ->
+                                rows.add(
+                                        new Row(
+                                                name,
+                                                Tags.NONE,
+                                                null,
+                                                s.syncState(),
+                                                Objects.requireNonNullElse(
+                                                        position(s, p.synchronousCommit()),
+                                                        Lsn.ZERO))));
+            }
+        }
+        return rows;
     }
 
     private static Set<MemberName> sources(ClusterView view, Row row) {

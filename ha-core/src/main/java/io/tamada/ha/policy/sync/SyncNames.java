@@ -75,6 +75,11 @@ public record SyncNames(Kind kind, int number, List<String> names) {
         return members;
     }
 
+    /// Whether the setting names this standby. PostgreSQL ignores the case.
+    boolean lists(String standby) {
+        return names.stream().anyMatch(standby::equalsIgnoreCase);
+    }
+
     public boolean hasWildcard() {
         return names.contains("*");
     }

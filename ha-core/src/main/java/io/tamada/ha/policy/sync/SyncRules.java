@@ -46,20 +46,42 @@ public record SyncRules(DecisionContext d, ClusterView view) {
                         .anyMatch(member -> member != null && !sites.allows(member.site()))) {
             return new SyncStep.WriteKey(SyncState.of(d.me(), Set.of(), 0));
         }
+        if (key.isLeader(d.me()) && !(mode.isStrict() && found.active().isEmpty())) {
+            int needed = Math.min(running.number(), mode.wanted());
+            Set<MemberName> expected =
+                    AbsentStandbys.worthWaitingFor(d, view, found.active(), needed);
+            if (!expected.isEmpty()) {
+                return new SyncStep.Await(expected + " to connect");
+            }
+        }
+        // No member can be promoted under a key without standbys, so the first key already lists
+        // them.
+        SyncState from =
+                key.isActive() || found.active().isEmpty()
+                        ? key
+                        : SyncState.of(d.me(), Set.of(), 0);
         SyncStep step =
                 quorum
-                        ? new QuorumSteps(d.me(), key, running, found, mode).next()
+                        ? new QuorumSteps(d.me(), from, running, found, mode).next()
                         : PriorityPlanner.next(
                                 d.me(),
-                                key,
+                                from,
                                 running,
                                 found.active(),
                                 found.confirmed(),
                                 mode.isStrict());
-        Set<MemberName> stalled = d.memory.replication.stalls().waits().keySet();
-        return step instanceof SyncStep.Settled && !stalled.isEmpty()
-                ? new SyncStep.Await("an acknowledgement of " + new TreeSet<>(stalled))
-                : step;
+        if (!(step instanceof SyncStep.Settled)) {
+            return step;
+        }
+        // Without a member key, only its acknowledgements show that a standby is alive.
+        Set<MemberName> stalled = new TreeSet<>(d.memory.replication.stalls().waits().keySet());
+        found.active().stream().filter(name -> view.member(name) == null).forEach(stalled::add);
+        if (!stalled.isEmpty()) {
+            return new SyncStep.Await("an acknowledgement of " + stalled);
+        }
+        Set<MemberName> returning =
+                AbsentStandbys.returning(d, view, found.active(), mode.wanted());
+        return returning.isEmpty() ? step : new SyncStep.Await(returning + " to catch up");
     }
 
     public @Nullable Decision decide(SyncStep next) {
@@ -143,13 +165,14 @@ public record SyncRules(DecisionContext d, ClusterView view) {
                     ? claim
                     : namesBeforePromotion(quorumNames(d.me(), key, mode.isStrict()));
         }
+        boolean waits = mode.isStrict() || !AbsentStandbys.expected(d, view, Set.of()).isEmpty();
         // Not every voter has the commits that a quorum confirmed.
-        Set<MemberName> heirs = mode.isStrict() && key.quorum() == 0 ? others : Set.of();
+        Set<MemberName> heirs = waits && key.quorum() == 0 ? others : Set.of();
         Decision claim = claimKey(SyncState.of(d.me(), heirs, 0));
         if (claim != null) {
             return claim;
         }
-        int number = mode.isStrict() ? Math.max(1, heirs.size()) : 0;
+        int number = waits ? Math.max(1, heirs.size()) : 0;
         return namesBeforePromotion(SyncNames.format(false, number, heirs));
     }
 

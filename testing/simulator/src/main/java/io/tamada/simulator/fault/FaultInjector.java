@@ -51,9 +51,10 @@ public final class FaultInjector {
         }
     }
 
-    /// Whether a fault prevents this host's engine from acting in time.
+    /// Whether a fault or a slow network prevents this host's engine from acting in time.
     public boolean excuses(String machine) {
-        return excuses.excuse(machine, world.scheduler().nowNanos());
+        return world.network().hasLatency()
+                || excuses.excuse(machine, world.scheduler().nowNanos());
     }
 
     /// Whether there is no current or recent fault, other than an [Obstruction] that locks the

@@ -43,6 +43,7 @@ public final class NoConfirmedCommitLost extends Watching {
 
     private boolean isActive(ClusterView view) {
         return Judgement.settings(view).replication().isSynchronous()
+                && !world().hasLocalCommits()
                 && state.isActive()
                 && (acknowledgedSince || beforeLeaderChanged.isActive());
     }

@@ -7,11 +7,11 @@ import io.tamada.simulator.world.World;
 import io.tamada.simulator.world.WorldObserver;
 
 /// Base class for invariants. Ignores every event by default.
-abstract class Watching implements WorldObserver {
+public abstract class Watching implements WorldObserver {
 
     private final Judgement judgement;
 
-    Watching(Judgement judgement) {
+    protected Watching(Judgement judgement) {
         this.judgement = judgement;
     }
 

@@ -11,6 +11,7 @@ public final class Clients {
     private long acknowledged;
     private long lastAcknowledgedNanos;
     private boolean stopped;
+    private boolean largeCommits = true;
 
     public Clients(World world, long meanPauseNanos) {
         this.world = world;
@@ -33,6 +34,12 @@ public final class Clients {
 
     public void pauseBetweenWrites(long nanos) {
         meanPauseNanos = nanos;
+    }
+
+    /// Leaves out the rare commits of megabytes.
+    public Clients withoutLargeCommits() {
+        largeCommits = false;
+        return this;
     }
 
     public void start() {
@@ -70,7 +77,9 @@ public final class Clients {
         }
         SplittableRandom random = world.scheduler().random();
         long bytes =
-                random.nextInt(200) == 0 ? random.nextLong(3_000_000) : 80 + random.nextLong(2000);
+                largeCommits && random.nextInt(200) == 0
+                        ? random.nextLong(3_000_000)
+                        : 80 + random.nextLong(2000);
         written++;
         server.commit(
                 bytes,

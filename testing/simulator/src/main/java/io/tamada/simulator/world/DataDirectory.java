@@ -129,7 +129,7 @@ public final class DataDirectory {
     }
 
     /// Whether the source has removed the WAL that this data needs next.
-    boolean lacksLogOf(DataDirectory source) {
+    public boolean lacksLogOf(DataDirectory source) {
         return position < source.oldest;
     }
 

@@ -90,7 +90,7 @@ final class Looks {
                 facts(server),
                 Lsn.of(data.position),
                 data.effectiveNames(),
-                "on",
+                server.synchronousCommit(),
                 history(data.branch),
                 server.isCheckpointed());
     }

@@ -34,6 +34,7 @@ public final class Network {
     private final Map<String, Long> slowedNanos = new TreeMap<>();
     private final Map<Route, Long> lateNanos = new TreeMap<>();
     private final List<Runnable> listeners = new ArrayList<>();
+    private long latencyNanos;
     private double lossRate;
     private double doubleRate;
 
@@ -74,6 +75,20 @@ public final class Network {
         }
     }
 
+    /// Adds this delay to every message. It is a property of the network, and no fault.
+    public void useLatency(long nanos) {
+        latencyNanos = nanos;
+    }
+
+    public boolean hasLatency() {
+        return latencyNanos > 0;
+    }
+
+    /// The time that a login to PostgreSQL spends on the network: five round trips.
+    long loginNanos() {
+        return 10 * latencyNanos;
+    }
+
     /// Sets the fractions of messages that are lost and duplicated.
     public void disturb(double loss, double doubled) {
         lossRate = loss;
@@ -99,7 +114,7 @@ public final class Network {
 
     /// Draws the latency of one message.
     public long delayNanos(String from, String to) {
-        long delay = MILLIS / 5 + scheduler.random().nextLong(MILLIS);
+        long delay = latencyNanos + MILLIS / 5 + scheduler.random().nextLong(MILLIS);
         if (!lateNanos.isEmpty()) {
             delay += lateNanos.getOrDefault(new Route(from, to), 0L);
         }

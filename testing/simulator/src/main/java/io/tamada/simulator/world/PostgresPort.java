@@ -268,7 +268,8 @@ public final class PostgresPort implements PostgresControl {
 
     @Override
     public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
-        takeTime(5 * MILLIS, 100 * MILLIS);
+        long login = world.network().loginNanos();
+        takeTime(login + 5 * MILLIS, login + 100 * MILLIS);
         PostgresServer other = tasks.reachable(source);
         DataDirectory data = server.disk();
         if (data == null) {

@@ -23,8 +23,8 @@ public final class PostgresServer {
     static final long MILLIS = 1_000_000L;
     static final long SECONDS = 1000 * MILLIS;
 
-    /// The interval at which a disconnected standby tries to connect.
-    private static final long RETRY = 5 * SECONDS;
+    /// The agent terminates the WAL senders that keep a shutdown waiting for this long.
+    private static final long SENDERS_BLOCK = 5 * SECONDS;
 
     static final int CHECKPOINT_BYTES = 104;
 
@@ -125,7 +125,7 @@ public final class PostgresServer {
         return phaseSince;
     }
 
-    long starts() {
+    public long starts() {
         return starts;
     }
 
@@ -175,6 +175,15 @@ public final class PostgresServer {
 
     List<Replication> followers() {
         return followers;
+    }
+
+    String synchronousCommit() {
+        return world.hasLocalCommits() ? "local" : "on";
+    }
+
+    /// The `synchronous_standby_names` of its configuration files.
+    public String configuredStandbys() {
+        return data == null ? "" : data.effectiveNames();
     }
 
     SyncNames syncNames() {
@@ -326,9 +335,11 @@ public final class PostgresServer {
                     if (asStandby) {
                         enter(Phase.STANDBY);
                         // Derived from the position, so that the random stream is unaffected.
-                        replayedByNanos = world.scheduler().nowNanos() + d.position % 20 * SECONDS;
+                        replayedByNanos =
+                                world.scheduler().nowNanos()
+                                        + d.position % 20 * world.streaming().replayNanos() / 20;
                         checkpointed = true;
-                        connectSoon(10 * MILLIS);
+                        connectSoon(10 * MILLIS + world.network().loginNanos());
                     } else {
                         d.state = ControlData.State.IN_PRODUCTION;
                         d.beginWriting();
@@ -360,7 +371,7 @@ public final class PostgresServer {
             }
         }
         if (phase == Phase.STANDBY) {
-            connectSoon(MILLIS);
+            connectSoon(MILLIS + world.network().loginNanos());
         }
     }
 
@@ -394,7 +405,7 @@ public final class PostgresServer {
             connect();
         }
         if (machine.isInService() || !machine.name().equals(SourceCluster.ADDRESS)) {
-            world.scheduler().in(RETRY, this::tick);
+            world.scheduler().in(world.streaming().retryNanos(), this::tick);
         }
     }
 
@@ -487,6 +498,14 @@ public final class PostgresServer {
         }
     }
 
+    /// Writes WAL that no client waits for, as a transaction does before its commit.
+    public void writeUncommitted(long bytes) {
+        if (isWritable()) {
+            data().append(bytes);
+            followers.forEach(Replication::pump);
+        }
+    }
+
     void forget(Replication r) {
         followers.remove(r);
         confirmedMore();
@@ -506,7 +525,10 @@ public final class PostgresServer {
         if (phase != Phase.PRIMARY || pending.isEmpty() || !machine.isRunning() || hung) {
             return;
         }
-        long upTo = syncNames.isNobody() ? Long.MAX_VALUE : syncNames.confirmed(streaming());
+        long upTo =
+                syncNames.isNobody() || world.hasLocalCommits()
+                        ? Long.MAX_VALUE
+                        : syncNames.confirmed(streaming());
         while (!pending.isEmpty() && pending.peek().position() <= upTo) {
             PendingCommit commit = pending.remove();
             machine.oracle().acknowledged(this, commit.branch(), commit.position());
@@ -647,7 +669,14 @@ public final class PostgresServer {
                     tellAgent();
                     followers.forEach(Replication::pump);
                     exitIfShipped();
+                    later(SENDERS_BLOCK, this::terminateSenders);
                 });
+    }
+
+    private void terminateSenders() {
+        if (machine.agent() != null) {
+            List.copyOf(followers).forEach(Replication::closeAtSource);
+        }
     }
 
     private void exitIfShipped() {

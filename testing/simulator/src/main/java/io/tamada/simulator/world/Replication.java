@@ -67,7 +67,7 @@ final class Replication {
             return;
         }
         long bytes = Math.max(0, position - there.position);
-        long transfer = bytes * world.nanosPerByte();
+        long transfer = bytes * world.streaming().nanosPerByte();
         inFlight = true;
         String from = source.machine().name();
         String to = standby.machine().name();
@@ -126,7 +126,7 @@ final class Replication {
         if (blockedSince == null) {
             blockedSince = now;
         }
-        if (now - blockedSince >= world.streamTimeoutNanos()) {
+        if (now - blockedSince >= world.streaming().timeoutNanos()) {
             closeAtSource();
             closeAtStandby();
         }

@@ -73,6 +73,19 @@ public final class StoreServer {
         silent = on;
     }
 
+    /// Makes the DCS elect a new leader. It is unresponsive for this long, and then grants every
+    /// session its full TTL again.
+    public void elect(long nanos) {
+        silent = true;
+        sessions.values().forEach(lease -> lease.expiry.cancel());
+        scheduler.in(
+                nanos,
+                () -> {
+                    silent = false;
+                    sessions.values().forEach(Lease::renew);
+                });
+    }
+
     /// Deletes the leader key before it expires, as another tool might.
     ///
     /// @param withSessions whether to revoke all sessions too
@@ -103,7 +116,7 @@ public final class StoreServer {
         keys.forEach(key -> changed(key, value(key)));
     }
 
-    boolean isSilent() {
+    public boolean isSilent() {
         return silent;
     }
 

@@ -20,7 +20,8 @@ public final class World {
 
     private final BatonScheduler scheduler;
     private final Network network;
-    private final long nanosPerByte;
+    private Streaming streaming;
+    private boolean localCommits;
     private final StoreServer store;
     private final Map<String, Machine> machines = new TreeMap<>();
     private final SourceCluster source = new SourceCluster(this);
@@ -34,7 +35,13 @@ public final class World {
         this.scheduler = scheduler;
         this.network = new Network(scheduler);
         this.store = new StoreServer(scheduler);
-        this.nanosPerByte = scheduler.random().nextInt(3) == 0 ? 2000 : 10;
+        // In some runs a standby takes seconds to catch up.
+        this.streaming =
+                new Streaming(
+                        scheduler.random().nextInt(3) == 0 ? 2000 : 10,
+                        5 * PostgresServer.SECONDS,
+                        10 * PostgresServer.SECONDS,
+                        20 * PostgresServer.SECONDS);
         this.guarded = guarded;
         this.story = story;
         this.oracle = new Announcer(observers);
@@ -135,14 +142,22 @@ public final class World {
         return oracle;
     }
 
-    /// The WAL transfer time per byte. In some runs a standby takes seconds to catch up.
-    long nanosPerByte() {
-        return nanosPerByte;
+    Streaming streaming() {
+        return streaming;
     }
 
-    /// The timeout after which either end closes an interrupted replication connection.
-    long streamTimeoutNanos() {
-        return 10 * PostgresServer.SECONDS;
+    /// Replaces what the seed has chosen.
+    public void useStreaming(Streaming value) {
+        streaming = value;
+    }
+
+    /// Sets `synchronous_commit = local` on every server, so that no commit waits for a standby.
+    public void useLocalCommits() {
+        localCommits = true;
+    }
+
+    public boolean hasLocalCommits() {
+        return localCommits;
     }
 
     private void checkStreams() {

@@ -1,0 +1,146 @@
+package io.tamada.ha.policy;
+
+import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.Given.given;
+import static io.tamada.ha.policy.Given.sender;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PromotionObstacle;
+import org.junit.jupiter.api.Test;
+
+/// An election refuses a candidate only for WAL that may hold acknowledged commits.
+class AcknowledgedWalRulesTest {
+
+    private static final long BULK = 60_000_000;
+
+    /// `b` led, and is lost.
+    private static Given race(long optime) {
+        return given().config("synchronous_mode", "quorum")
+                .sync("b", "ac", 1)
+                .optime(optime)
+                .nobodyLeads()
+                .peer("c", standbyAt(1000));
+    }
+
+    private static Given acknowledged(Given given, long position) {
+        return given.store(v -> v.status(given.view.status().withAcknowledged(Lsn.of(position))));
+    }
+
+    private static Given leader() {
+        return given().config("synchronous_mode", "quorum")
+                .iLead()
+                .sync("a", "bc", 1)
+                .primary(
+                        1,
+                        BULK,
+                        "ANY 1 (b,c)",
+                        sender("b", "quorum", 3000),
+                        sender("c", "quorum", 2000));
+    }
+
+    @Test
+    void the_leader_publishes_what_enough_standbys_have_confirmed() {
+        Given a = leader();
+        a.turn();
+        assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(3000));
+        a.primary(1, BULK, "ANY 1 (b,c)", sender("c", "quorum", 2000)).turn();
+        assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(3000));
+    }
+
+    @Test
+    void commits_that_did_not_wait_keep_counting() {
+        Given a = leader();
+        a.asynchronousDefaults = true;
+        a.turn();
+        assertThat(a.view.status().acknowledged()).isNull();
+        a.asynchronousDefaults = false;
+        a.turn();
+        assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(BULK));
+    }
+
+    @Test
+    void wal_that_no_standby_has_confirmed_is_no_lag() {
+        acknowledged(race(BULK), 1000).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void the_limit_applies_to_all_wal_unless_the_leader_says_otherwise() {
+        race(BULK).turn().holds(Rule.NOT_THE_HEALTHIEST).because("maximum_lag_on_failover");
+        acknowledged(race(BULK), 1000)
+                .config("synchronous_mode", false)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_voter_that_was_restored_from_an_old_backup_is_refused() {
+        acknowledged(race(BULK), BULK)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("maximum_lag_on_failover");
+        acknowledged(race(1200), 1100)
+                .history(1000)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("behind the cluster timeline");
+    }
+
+    @Test
+    void a_timeline_without_acknowledged_commits_is_abandoned() {
+        acknowledged(race(1200), 1000).history(1000).turn().passes(Rule.WIN_RACE);
+        acknowledged(race(1200), 900).history(950).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_voter_on_the_later_timeline_still_goes_first() {
+        acknowledged(race(1200), 900)
+                .history(950)
+                .peer("c", standbyAt(980).timeline(2))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void check_timeline_demands_the_latest_timeline() {
+        acknowledged(race(1200), 1000)
+                .config("check_timeline", true)
+                .history(1000)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void in_asynchronous_mode_an_earlier_timeline_is_lag_unless_it_has_diverged() {
+        race(1200).config("synchronous_mode", false).history(1000).turn().passes(Rule.WIN_RACE);
+        race(1200)
+                .config("synchronous_mode", false)
+                .history(950)
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_member_that_cannot_be_promoted_vouches_for_what_it_has() {
+        race(1000)
+                .peer("c", standbyAt(1000).obstacle(PromotionObstacle.STORAGE))
+                .turn()
+                .passes(Rule.WIN_RACE);
+        race(1000)
+                .peer("c", standbyAt(1001).obstacle(PromotionObstacle.STORAGE))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+
+    @Test
+    void a_member_whose_data_may_have_diverged_does_not_vouch() {
+        race(1000)
+                .peer("c", standbyAt(1000).obstacle(PromotionObstacle.DIVERGED))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+        race(1000)
+                .peer("c", standbyAt(1000).watchdogFailed())
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST);
+    }
+}

@@ -1,0 +1,112 @@
+package io.tamada.simulator;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.policy.Observation;
+import io.tamada.ha.port.PostgresControl;
+import io.tamada.ha.port.RelayedPostgres;
+import io.tamada.ha.time.Deadline;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Mutants that take a rule of the decision record on lost hosts one step too far.
+final class RelaxedMutants {
+
+    private RelaxedMutants() {}
+
+    static List<Variant> all() {
+        return List.of(
+                PolicyMutant.seeing(
+                        "local-commits-wait",
+                        "a candidate ignores WAL that no standby has confirmed, although commits do not wait",
+                        o ->
+                                o.viewOrEmpty().isLeaderless()
+                                                && o.postgres() instanceof LocalPostgres.Standby own
+                                        ? Lies.view(
+                                                o,
+                                                b ->
+                                                        b.status(
+                                                                b.build()
+                                                                        .status()
+                                                                        .withAcknowledged(
+                                                                                own.position())))
+                                        : o),
+                PolicyMutant.seeing(
+                        "later-timeline-is-unused",
+                        "a voter on a later timeline confirms a candidate on the earlier one",
+                        o ->
+                                confirming(
+                                        o,
+                                        a ->
+                                                a.timeline() != null
+                                                        && !a.timeline()
+                                                                .equals(o.postgres().timeline()))),
+                PolicyMutant.seeing(
+                        "vouches-for-less",
+                        "a voter that may not lead confirms a candidate that lacks its WAL",
+                        o -> confirming(o, a -> a.watchdogFailed() || a.tags().noFailover())),
+                PolicyMutant.seeing(
+                        "unreachable-has-stopped",
+                        "a candidate takes every unreachable member of the failsafe list for stopped",
+                        o ->
+                                o.viewOrEmpty().isLeaderless()
+                                        ? Lies.view(o, b -> b.failsafe(allStopped(b.build())))
+                                        : o),
+                new Variant() {
+                    @Override
+                    public String name() {
+                        return "votes-with-old-position";
+                    }
+
+                    @Override
+                    public String sentence() {
+                        return "a standby whose HA loop is blocked votes with the position of its last cycle";
+                    }
+
+                    @Override
+                    public PostgresControl postgres(PostgresControl server) {
+                        return new RelayedPostgres(server) {
+                            @Override
+                            public LocalPostgres recheck(LocalPostgres seen, Deadline by) {
+                                return seen;
+                            }
+                        };
+                    }
+                });
+    }
+
+    /// Shows some peers as standbys with exactly the local WAL.
+    private static Observation confirming(Observation o, Predicate<Answered> which) {
+        return o.postgres() instanceof LocalPostgres.Standby own
+                ? Lies.peers(
+                        o,
+                        a ->
+                                a.inRecovery() && which.test(a)
+                                        ? new Answered(
+                                                true,
+                                                own.position(),
+                                                own.timeline(),
+                                                a.tags(),
+                                                a.watchdogFailed(),
+                                                a.leaseGeneration(),
+                                                false,
+                                                o.data().lineage(),
+                                                a.obstacles())
+                                        : a)
+                : o;
+    }
+
+    private static Versioned<FailsafeList> allStopped(ClusterView view) {
+        FailsafeList list = view.failsafe().value();
+        Map<MemberName, String> members = new TreeMap<>(list.members());
+        members.replaceAll((_, url) -> url + "#stopped");
+        return new Versioned<>(
+                new FailsafeList(members, list.promise()), view.failsafe().revision());
+    }
+}

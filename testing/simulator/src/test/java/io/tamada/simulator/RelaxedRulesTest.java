@@ -1,0 +1,108 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.Rule;
+import io.tamada.simulator.fault.Fault;
+import io.tamada.simulator.fault.Fault.Direction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The limits of the rules that let a survivor take over, in situations that need several faults.
+class RelaxedRulesTest {
+
+    private static final List<String> MEMBERS = List.of("a", "b", "c");
+
+    /// `b` acknowledges commits through `c`, but is lost before it can publish that.
+    private static Scenario lostWithUnpublishedCommits(Variant variant) {
+        Map<String, Object> strict =
+                Map.of("synchronous_mode", "quorum", "synchronous_mode_strict", true);
+        Scenario s =
+                Scenario.of(
+                        variant,
+                        Scenario.setup(
+                                MEMBERS,
+                                strict,
+                                Map.of("a", new Tags(Map.of("failover_priority", 2))),
+                                true));
+        s.happens(new Fault.Switchover("b"));
+        s.awaitDecision("b", Rule.PROMOTE);
+        s.happens(new Fault.StopStreaming("a"), new Fault.StopStreaming("c"));
+        s.await("the new timeline", () -> s.dcs().status().lineage().timeline() == 2);
+        s.happens(new Fault.CutFromStore("b", Direction.OUT));
+        s.ends(new Fault.StopStreaming("c"));
+        s.pass(Duration.ofSeconds(10));
+        assertThat(s.isWrittenToSoon()).isTrue();
+        assertThat(s.dcs().status().acknowledged())
+                .isLessThanOrEqualTo(s.dcs().status().lineage().promotions().getLast().at());
+        s.happens(new Fault.PowerOff("b"));
+        s.passTtls(2);
+        return s;
+    }
+
+    @Test
+    void theVotesFindCommitsOnATimelineThatLooksUnused() {
+        Scenario s = lostWithUnpublishedCommits(Variant.PRODUCTION);
+        assertThat(s.leaseHolder()).isEqualTo("c");
+        assertThat(s.broken()).isEmpty();
+        assertThat(lostWithUnpublishedCommits(Mutants.named("later-timeline-is-unused")).broken())
+                .contains("NoConfirmedCommitLost");
+    }
+
+    /// `a` has handed over and noted its stop. It then leads again, by the consent of `c`.
+    private static Scenario leadsAgainByConsent(Variant variant) {
+        Scenario s =
+                Scenario.of(
+                        variant,
+                        Scenario.setup(MEMBERS, Map.of("failsafe_mode", "quorum"), Map.of(), true));
+        s.happens(new Fault.Switchover("b"));
+        s.awaitDecision("a", Rule.NOTE_STOP_IN_FAILSAFE);
+        s.passTtls(1);
+        s.happens(new Fault.Switchover("a"));
+        s.passTtls(2);
+        assertThat(s.primary()).isEqualTo("a");
+        s.happens(
+                new Fault.CutFromStore("a", Direction.BOTH),
+                new Fault.CutFromStore("c", Direction.BOTH),
+                new Fault.CutFromPeers("b"));
+        s.passTtls(3);
+        return s;
+    }
+
+    @Test
+    void theNoteOfAStopEndsWithTheNextLease() {
+        Scenario s = leadsAgainByConsent(Variant.PRODUCTION);
+        assertThat(s.decisions("b", Rule.TOO_FEW_VOTES)).isNotEmpty();
+        assertThat(s.primary()).isEqualTo("a");
+        assertThat(s.broken()).isEmpty();
+        assertThat(leadsAgainByConsent(Mutants.named("unreachable-has-stopped")).broken())
+                .contains("OneWritablePrimary");
+    }
+
+    @Test
+    void aRollingRestartOfTheAgentsWaitsForNoVotes() {
+        for (Object failsafe : List.of(true, "quorum")) {
+            Scenario s =
+                    Scenario.of(
+                            Variant.PRODUCTION,
+                            Scenario.setup(
+                                    MEMBERS, Map.of("failsafe_mode", failsafe), Map.of(), true));
+            for (String member : List.of("c", "b")) {
+                s.happensFor(Duration.ofSeconds(2), new Fault.StopAgent(member));
+                s.pass(Duration.ofSeconds(2));
+                s.await(member + " to stream", () -> s.postgres(member).isStreaming());
+            }
+            s.happens(new Fault.StopAgent("a"));
+            s.await("the stop", () -> !s.postgres("a").isWritable());
+            long stopped = s.seconds();
+            s.await(
+                    "a successor",
+                    () -> s.postgres("b").isWritable() || s.postgres("c").isWritable());
+            assertThat(s.seconds() - stopped).isLessThan(Scenario.TTL / 3);
+            assertThat(s.broken()).isEmpty();
+        }
+    }
+}
