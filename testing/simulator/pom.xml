@@ -38,5 +38,9 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-pg-manager</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-rest-api</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -69,7 +69,8 @@ class ArchitectureTest {
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
                     Map.entry("harness", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
                     Map.entry(
-                            "simulator", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
+                            "simulator",
+                            Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "rest-api")),
                     Map.entry(
                             "testkit-cluster",
                             Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "node")),
