@@ -14,12 +14,16 @@ part package            full  host       as_root dev/package-test
 part image              full  host       as_root dev/image-test
 part kubernetes         full  host       as_root dev/kubernetes/test
 part power-loss         full  host       dev/power-test
+part survival-delayed   full  host       as_root dev/chaos --survival --delay 20 --seconds 120 --seed 2
 part chaos-disks        full  host       as_root dev/chaos --disks --quorum --only 'power loss,disk frozen,site lost,standby stalled' --seconds 90 --seed 3
 
 part shellcheck         all   background dev/shellcheck
 part lint               all   background dev/lint
 part short-simulation   quick background dev/simulate --check --hours 5
+part short-sweep        quick background dev/sweep --every 11 --only '^(three|two)-members/.*/0ms/'
 part simulation         all   background dev/simulate --check --hours 100
+part sweep              all   background dev/sweep --every 13
+part long-sweep         full  background dev/sweep
 part long-simulation    full  background dev/simulate --check
 
 part unit               quick main       tests '!integration & !smoke & !full' .
@@ -41,5 +45,6 @@ part upgrade-demo       full  main       ./demo --upgrade --check
 part earlier-programs   full  main       dev/compatibility-test
 part chaos              full  main       dev/chaos --sync --seconds 45 --seed 1
 part chaos-etcd         full  main       dev/chaos --etcd --quorum --seconds 45 --seed 2
+part survival           full  main       dev/chaos --survival --seconds 90 --seed 1
 
 part publish            full  last       publish

@@ -36,14 +36,19 @@ public final class Chaos {
         this.flags = flags;
         operations =
                 Catalog.select(
-                        "operation", Catalog.OPERATIONS, Operation::name, flags.list("operations"));
+                        "operation",
+                        flags.has("survival") ? Survival.EVENTS : Catalog.OPERATIONS,
+                        Operation::name,
+                        flags.list("operations"));
         faults =
                 Catalog.select(
                         "fault",
-                        Catalog.FAULTS.stream()
-                                .filter(fault ->
-                                        fault.needs().stream().allMatch(means -> means.isIn(flags)))
-                                .toList(),
+                        (flags.has("survival") ? List.of(Survival.LOSS) : Catalog.FAULTS)
+                                .stream()
+                                        .filter(fault ->
+                                                fault.needs().stream()
+                                                        .allMatch(means -> means.isIn(flags)))
+                                        .toList(),
                         Fault::name,
                         flags.list("only"));
         // The first numbers of neighboring seeds are nearly the same.

@@ -19,6 +19,7 @@ final class Chronicle {
     private final List<String> violations = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> remedies = new TreeMap<>();
     private final List<ChaosEvidence.Overlap> overlaps = new ArrayList<>();
+    private final Map<String, List<Duration>> gaps = new TreeMap<>();
     private final Set<Long> lost = new HashSet<>();
 
     /// @param written the time from the end of the last fault until writes resumed
@@ -68,6 +69,16 @@ final class Chronicle {
 
     void round(Duration written, Duration converged) {
         rounds.add(new Round(written, converged));
+    }
+
+    /// Records the write gap after the loss of a host.
+    void loss(boolean ofPrimary, Duration gap) {
+        gaps.computeIfAbsent(ofPrimary ? "the primary" : "a standby", _ -> new ArrayList<>()).add(gap);
+    }
+
+    /// The write gaps, by the role of the lost host.
+    Map<String, List<Duration>> gaps() {
+        return gaps;
     }
 
     void violated(String what) {

@@ -81,6 +81,25 @@ final class Network implements AutoCloseable {
         run("ip", "-n", space(from), "neighbour", "delete", address(to), "dev", "eth0");
     }
 
+    /// Delays the packets between any two hosts by this much.
+    void delay(Delay wires, double millis) throws IOException, InterruptedException {
+        for (int i = 0; i < size; i++) {
+            wires.insert(space(i), name, millis / 2);
+        }
+    }
+
+    /// Makes a host drop all packets, as one without power does, or ends that.
+    void unplug(int index, boolean unplugged) throws IOException, InterruptedException {
+        if (divided) {
+            run("ip", "link", "set", space(index), unplugged ? "down" : "up");
+        }
+    }
+
+    /// Drops what a host sends to a TCP port of another, or ends that.
+    void block(int from, int to, String port, boolean blocked) throws IOException, InterruptedException {
+        run("ip", "-n", space(from), "rule", blocked ? "add" : "delete", "to", address(to), "ipproto", "tcp", "dport", port, "blackhole");
+    }
+
     private static void run(String... command) throws IOException, InterruptedException {
         Commands.run(List.of(command));
     }

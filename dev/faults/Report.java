@@ -34,6 +34,8 @@ record Report(String title, Chronicle chronicle, List<ChaosWriter> writers, Stri
         lines.add("acknowledged rows: " + writers.stream().mapToInt(ChaosWriter::count).sum() + ", lost: " + chronicle.lost().size());
         lines.add("longest time from the last fault's end until writes resume: " + longest(Chronicle.Round::written)
                 + " s, then until all standbys stream: " + longest(Chronicle.Round::converged) + " s");
+        chronicle.gaps().forEach((role, gaps) -> lines.add("write gaps after the loss of " + role + ", in ms: "
+                + gaps.stream().map(Duration::toMillis).sorted().toList()));
         lines.add("alarms that needed a command: " + chronicle.remedies());
         return lines;
     }

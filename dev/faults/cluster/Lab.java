@@ -20,6 +20,7 @@ final class Lab implements AutoCloseable {
 
     private final Flags flags;
     private final Network network;
+    private final Delay delay;
     private final Clocks clocks;
     private final Path tls;
     private final List<Host> hosts = new ArrayList<>();
@@ -28,6 +29,11 @@ final class Lab implements AutoCloseable {
         this.flags = flags;
         Path root = path("root");
         network = Network.of(SIZE + 1, flags.has("divided"));
+        delay = new Delay(root);
+        int millis = Integer.parseInt(flags.value("delay").orElseThrow());
+        if (millis > 0) {
+            network.delay(delay, millis);
+        }
         clocks = new Clocks(flags.value("clock").orElse(""), root.resolve("clocks"));
         tls = root.resolve("tls");
         Certificates authority = Certificates.authority(tls);
@@ -120,6 +126,7 @@ final class Lab implements AutoCloseable {
 
     @Override
     public void close() {
+        delay.close();
         network.close();
     }
 }
