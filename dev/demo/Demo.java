@@ -74,7 +74,8 @@ public final class Demo {
                         .timings(faults ? Timings.FAST : Timings.TESTS)
                         .dynamic(
                                 quorum
-                                        ? "{synchronous_mode: quorum, failsafe_mode: quorum}"
+                                        ? "{synchronous_mode: quorum, synchronous_mode_strict: %s, failsafe_mode: quorum}"
+                                                .formatted(Integer.parseInt(arguments[3]) >= 3)
                                         : "synchronous_mode: " + synchronous)
                         .build();
         Thread cleanUp = new Thread(() -> cleanUp(cluster));

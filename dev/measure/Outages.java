@@ -86,7 +86,7 @@ final class Outages implements AutoCloseable {
         ClusterBuilder builder =
                 builder()
                         .timings(timings)
-                        .dynamic("synchronous_mode: quorum")
+                        .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
                         .dynamic("failsafe_mode: " + (patroni ? "true" : "quorum"));
         Cluster cluster = start(contender.isEmbedded() ? builder : builder.dcs(startEtcd()));
         // A demotion would come before the end of the lease.

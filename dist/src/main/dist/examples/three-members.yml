@@ -19,9 +19,10 @@ raft:
 # Used only when the cluster is bootstrapped. Afterwards, change these settings with `tamadactl edit-config`.
 bootstrap:
   dcs:
-    profile: fast              # fail over after 5 s; `default` (30 s) suits distant or overloaded hosts
-    synchronous_mode: quorum   # a commit waits for either standby, so a failover loses none
-    failsafe_mode: quorum      # without the DCS, the primary keeps running while it reaches a standby
+    profile: fast                  # fail over after 5 s; `default` (30 s) suits distant or overloaded hosts
+    synchronous_mode: quorum       # a commit waits for either standby, so a failover loses none
+    synchronous_mode_strict: true  # never commit on one host alone; writes begin when the first standby streams
+    failsafe_mode: quorum          # without the DCS, the primary keeps running while it reaches a standby
     postgresql:
       use_pg_rewind: true
       parameters: {max_connections: 100, shared_buffers: 1GB}
