@@ -13,6 +13,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes the member key and keeps the DCS session alive.
@@ -48,15 +49,16 @@ final class MemberPublisher {
     /// @param view the DCS state in this cycle
     /// @param now the status to publish
     /// @param leads whether lease renewals already keep the session alive
+    /// @param by the deadline of each request; on a slow link, two do not fit into one
     void publish(
             ClusterView view,
             MemberStatus now,
             boolean leads,
             Duration ttl,
             Duration loopWait,
-            Deadline by)
+            Supplier<Deadline> by)
             throws InterruptedException {
-        if (!leads && hasSession() && endsSoon(ttl, loopWait) && !isKept(ttl, by)) {
+        if (!leads && hasSession() && endsSoon(ttl, loopWait) && !isKept(ttl, by.get())) {
             // The DCS is unreachable. Retry in the next cycle.
             return;
         }
@@ -66,7 +68,7 @@ final class MemberPublisher {
                 || published == null
                 || !standing.equals(publishedStanding)
                 || isDue(now, loopWait)) {
-            write(now, by);
+            write(now, by.get());
             publishedStanding = standing;
         }
     }

@@ -216,7 +216,7 @@ final class StatusPublisher {
                     seen.lease() != null,
                     timings.ttl(),
                     timings.loopWait(),
-                    observer.deadlines().store(seen.settings()));
+                    () -> observer.deadlines().store(seen.settings()));
             context.peers()
                     .keepWarm(List.copyOf(Candidates.members(context.name(), view).values()));
         }

@@ -71,10 +71,19 @@ class VanishedLeaseRulesTest {
     void a_candidate_that_may_have_missed_a_renewal_counts_from_the_loss_of_the_key() {
         for (int second : List.of(10, 60)) {
             Given candidate = candidate().later(Duration.ofSeconds(second));
-            candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+            candidate.turn().holds(Rule.WAIT_FOR_LEASE_END);
 
             candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
         }
+    }
+
+    @Test
+    void a_candidate_that_has_missed_the_expiry_probes_the_leader_while_it_waits() {
+        Given candidate = candidate().later(Duration.ofSeconds(60));
+        candidate.turn().goes(Rule.PROBE_LEADER, Rule.WAIT_FOR_LEASE_END);
+
+        Turn election = candidate.later(Duration.ofSeconds(30)).turn().passes(Rule.WIN_RACE);
+        assertThat(asked(election)).containsOnly(Given.C);
     }
 
     @Test

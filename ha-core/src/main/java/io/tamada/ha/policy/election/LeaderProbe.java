@@ -33,7 +33,7 @@ public record LeaderProbe(MemberName leader, long endedNanos, boolean unreachabl
         if (last == null || left == null || left.isPositive()) {
             return null;
         }
-        Peer leader = Candidates.members(d.me(), view).get(last.holder());
+        Peer leader = Candidates.allKnownPeers(d, view).get(last.holder());
         Decision request = leader == null ? null : d.askMissing(Rule.PROBE_LEADER, List.of(leader));
         if (request == null) {
             boolean unreachable = d.answerOf(last.holder()) instanceof PeerAnswer.Silent;

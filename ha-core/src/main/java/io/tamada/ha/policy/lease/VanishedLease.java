@@ -13,6 +13,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.election.ElectionState;
 import io.tamada.ha.policy.election.Heartbeat;
+import io.tamada.ha.policy.election.LeaderProbe;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -104,6 +105,12 @@ public final class VanishedLease {
         }
         // Election timeouts are measured from the start of the election.
         ElectionState.racesSince(d, d.seen.now());
+        if (left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings())) > 0) {
+            Decision probe = LeaderProbe.decide(d, view);
+            if (probe != null) {
+                return probe;
+            }
+        }
         Duration again =
                 DecisionContext.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
         return d.holdFor(again, Rule.WAIT_FOR_LEASE_END, last.holder());
