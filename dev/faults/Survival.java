@@ -5,6 +5,7 @@ import io.tamada.harness.Timings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The rounds of `--survival`: one host is lost for good during an everyday event, and the others
@@ -78,7 +79,9 @@ final class Survival {
         long longest = 0;
         long previous = lostNanos;
         for (long done :
-                arena.clients().direct().stream()
+                Stream.concat(
+                                arena.clients().direct().stream(),
+                                arena.clients().applications().stream())
                         .flatMap(writer -> writer.rows().stream())
                         .mapToLong(ChaosWriter.Row::doneNanos)
                         .filter(nanos -> nanos > lostNanos)

@@ -50,6 +50,7 @@ final class Stage {
         setup = course.cluster().setup();
         world = new World(new BatonScheduler(course.seed()), true, story);
         world.useStreaming(STREAMING);
+        world.useReliableRewinds();
         world.network().useLatency(Duration.ofMillis(course.cluster().delayMillis()).toNanos());
         if (course.cluster().layout() == Layout.LOCAL_COMMITS) {
             world.useLocalCommits();

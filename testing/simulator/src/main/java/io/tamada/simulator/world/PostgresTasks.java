@@ -298,7 +298,7 @@ final class PostgresTasks {
         }
         if (from == null
                 || from.phase() != Phase.PRIMARY
-                || world.scheduler().random().nextInt(40) == 0) {
+                || (world.scheduler().random().nextInt(40) == 0 && world.rewindsFail())) {
             return new TaskResult.Failed(
                     "pg_rewind lost the connection to the source", data.isConsistent());
         }

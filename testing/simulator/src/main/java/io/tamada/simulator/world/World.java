@@ -22,6 +22,7 @@ public final class World {
     private final Network network;
     private Streaming streaming;
     private boolean localCommits;
+    private boolean rewindsFail = true;
     private final StoreServer store;
     private final Map<String, Machine> machines = new TreeMap<>();
     private final SourceCluster source = new SourceCluster(this);
@@ -149,6 +150,15 @@ public final class World {
     /// Replaces what the seed has chosen.
     public void useStreaming(Streaming value) {
         streaming = value;
+    }
+
+    /// Keeps `pg_rewind` from failing at random. That is a fault of its own, and needs an operator.
+    public void useReliableRewinds() {
+        rewindsFail = false;
+    }
+
+    boolean rewindsFail() {
+        return rewindsFail;
     }
 
     /// Sets `synchronous_commit = local` on every server, so that no commit waits for a standby.
