@@ -40,6 +40,19 @@ final class Deadlines {
         return Deadline.after(time, most).within(atLeast(SHORTEST, atLeast(half, own)));
     }
 
+    /// Returns the deadline for acquiring the lease, which takes up to four requests. An attempt
+    /// that runs out of time may still renew the leader key, and so keep all members from leading.
+    /// A later response would leave too little of the lease for a promotion.
+    Deadline acquisition(ClusterSettings settings) {
+        if (left(settings) != null) {
+            return store(settings);
+        }
+        Duration one = LeaseMargins.callTimeout(settings.timings(), STORE);
+        Duration ttl = settings.timings().ttl();
+        return Deadline.after(time, one.multipliedBy(2))
+                .within(atLeast(one, ttl.minus(LeaseMargins.promotion(ttl))));
+    }
+
     Deadline probe(ClusterSettings settings) {
         return within(LeaseMargins.callTimeout(settings.timings(), PROBE), settings);
     }

@@ -172,7 +172,9 @@ final class DecisionExecutor {
         }
         LeaseResult result =
                 context.keeper()
-                        .acquire(new LeaseRequest(seen.me().name(), ttl, mode), deadline(seen));
+                        .acquire(
+                                new LeaseRequest(seen.me().name(), ttl, mode),
+                                observer.deadlines().acquisition(seen.settings()));
         if (result instanceof LeaseResult.Granted(LeaseGrant grant)) {
             observer.updateView(view -> ViewUpdate.leading(view, grant));
             WatchdogController.extend(context.watchdog(), observer.authority());

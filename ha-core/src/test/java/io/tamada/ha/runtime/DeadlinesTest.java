@@ -56,6 +56,19 @@ class DeadlinesTest {
     }
 
     @Test
+    void aStandbyHasTimeToAcquireTheLeaseOverASlowLink() {
+        var fast = ClusterSettings.of(ConfigDocument.of(Map.of("profile", "fast")));
+        Duration requestThroughRaftFollowerAt150Millis = Duration.ofMillis(600);
+        assertThat(deadlines.acquisition(fast).remaining())
+                .isGreaterThan(requestThroughRaftFollowerAt150Millis.multipliedBy(4));
+
+        writableFor(Duration.ofSeconds(2));
+        assertThat(deadlines.acquisition(fast).remaining())
+                .as("a primary must still stop in time")
+                .isLessThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
     void whoeverHasTimeTakesIt() {
         assertThat(deadlines.store(USUAL).remaining()).isEqualTo(Duration.ofSeconds(5));
         writableFor(Duration.ofSeconds(30));
