@@ -18,7 +18,8 @@ enum Exemption {
     /// every other standby had just failed.
     NO_SOUND_STANDBY,
 
-    /// Strict mode blocks commits, because one member is left.
+    /// Strict mode blocks commits, because one member is left, or the loss has interrupted the
+    /// `pg_rewind` of the other.
     STRICT_WITHOUT_STANDBY,
 
     /// Commits do not wait, and every candidate has diverged or exceeds the lag limit.
@@ -66,7 +67,12 @@ enum Exemption {
 
     /// Returns the exemption for a primary that runs but acknowledges nothing; null for none.
     static @Nullable Exemption whileBlocked(Stage stage) {
-        List<Machine> survivors = stage.witness().survivors();
+        List<Machine> survivors =
+                stage.witness().survivors().stream()
+                        .filter(m ->
+                                !(m.postgres().disk() instanceof DataDirectory data
+                                        && data.isHalfRewound()))
+                        .toList();
         return stage.cluster().mode().isStrict()
                         && survivors.size() == 1
                         && survivors.getFirst().postgres().isWritable()

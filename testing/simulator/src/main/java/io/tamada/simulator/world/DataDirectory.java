@@ -78,6 +78,10 @@ public final class DataDirectory {
         partial = null;
     }
 
+    public boolean isHalfRewound() {
+        return partial == Partial.REWIND;
+    }
+
     /// Whether the data is complete, so that a server can start on it.
     public boolean isConsistent() {
         return partial == null || partial == Partial.BOOTSTRAP;
