@@ -30,7 +30,7 @@ public final class AbsentStandbys {
     /// Whether a synchronous standby still acknowledges commits, whatever its member key says.
     public static boolean stillAcknowledges(DecisionContext d, ClusterView view, MemberName name) {
         return view.sync().value().lists(name)
-                && d.memory.replication.streams().acknowledges(d, name.value());
+                && d.memory.replication.streams().acknowledges(name.value());
     }
 
     /// Returns the expected members without which commits would wait for fewer standbys than they
@@ -83,7 +83,7 @@ public final class AbsentStandbys {
         Set<MemberName> expected = new TreeSet<>(view.members().keySet());
         expected.addAll(SyncRules.others(d.me(), view.sync().value()));
         view.failsafe().value().members().keySet().stream()
-                .filter(name -> d.memory.replication.streams().acknowledges(d, name.value()))
+                .filter(name -> d.memory.replication.streams().acknowledges(name.value()))
                 .forEach(expected::add);
         expected.removeIf(
                 name -> name.equals(d.me()) || active.contains(name) || !isExpected(d, view, name));
@@ -93,7 +93,7 @@ public final class AbsentStandbys {
     private static boolean isExpected(DecisionContext d, ClusterView view, MemberName name) {
         Streams streams = d.memory.replication.streams();
         MemberStatus member = view.member(name);
-        if (member == null && streams.acknowledges(d, name.value())) {
+        if (member == null && streams.acknowledges(name.value())) {
             return AgentState.keysMayReturn(d);
         }
         Streams.Stream stream = streams.of(name.value());
@@ -103,7 +103,7 @@ public final class AbsentStandbys {
                         ? d.hasElapsed(ended, RECONNECTION)
                         : streams.serverStart() != null
                                 && d.hasElapsed(streams.sinceNanos(), RECONNECTION);
-        if (late || (stream != null && ended == null && !streams.acknowledges(d, name.value()))) {
+        if (late || (stream != null && ended == null && !streams.acknowledges(name.value()))) {
             return false;
         }
         if (member == null) {

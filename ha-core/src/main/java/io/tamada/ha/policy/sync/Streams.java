@@ -5,6 +5,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.policy.DecisionContext;
+import io.tamada.ha.policy.Evidence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -28,8 +29,13 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
 
     /// @param confirmed the standby's flush position
     /// @param behindNanos since when it has stayed there although there is more WAL
+    /// @param stalled whether it was still there in a much later HA cycle
     /// @param endedNanos when the stream was first seen to have ended; null while it is open
-    public record Stream(Lsn confirmed, @Nullable Long behindNanos, @Nullable Long endedNanos) {}
+    public record Stream(
+            Lsn confirmed,
+            @Nullable Long behindNanos,
+            boolean stalled,
+            @Nullable Long endedNanos) {}
 
     public Streams {
         byName = Map.copyOf(byName);
@@ -48,7 +54,8 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         before.byName.forEach((name, stream) ->
                 now.put(
                         name,
-                        new Stream(stream.confirmed, null, d.since(stream.endedNanos, true))));
+                        new Stream(
+                                stream.confirmed, null, false, d.since(stream.endedNanos, true))));
         // Other clients come and go under any name, so only the members' streams are remembered.
         ClusterView view = d.seen.viewOrEmpty();
         Set<String> members = new HashSet<>();
@@ -58,18 +65,20 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         for (WalSender sender : p.server().senders()) {
             Lsn confirmed = sender.flush();
             if (sender.isStreaming() && confirmed != null) {
-                Stream last = before.of(sender.applicationName());
-                Long behind =
-                        last != null && last.confirmed.equals(confirmed) ? last.behindNanos : null;
-                now.put(
-                        key(sender.applicationName()),
-                        new Stream(
-                                confirmed,
-                                d.since(behind, confirmed.isBefore(p.position())),
-                                null));
+                String name = sender.applicationName();
+                now.put(key(name), open(d, before.of(name), confirmed, p.position()));
             }
         }
         return new Streams(start, before.sinceNanos, now);
+    }
+
+    private static Stream open(DecisionContext d, @Nullable Stream last, Lsn confirmed, Lsn end) {
+        Stream same = last != null && last.confirmed.equals(confirmed) ? last : null;
+        Long behind = d.since(same == null ? null : same.behindNanos, confirmed.isBefore(end));
+        // The later rounds of a cycle may be seconds later, and still show the same probe.
+        boolean probed = d.seen.evidence().equals(Evidence.NONE);
+        boolean stalled = probed ? d.hasLasted(behind, STALL) : same != null && same.stalled;
+        return new Stream(confirmed, behind, stalled, null);
     }
 
     /// Returns null if the standby has not streamed in this run.
@@ -79,11 +88,9 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
 
     /// Whether the standby streams and keeps confirming WAL. The WAL sender of a lost host stays
     /// until `wal_sender_timeout`.
-    boolean acknowledges(DecisionContext d, String standby) {
+    boolean acknowledges(String standby) {
         Stream stream = of(standby);
-        return stream != null
-                && stream.endedNanos == null
-                && !d.hasLasted(stream.behindNanos, STALL);
+        return stream != null && stream.endedNanos == null && !stream.stalled;
     }
 
     private static String key(String standby) {
