@@ -26,6 +26,7 @@ record Layout(String prefix, boolean endpoints) {
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
+    private static final String ACKNOWLEDGED = "acknowledged_lsn";
     private static final List<String> STATUS =
             List.of(
                     "optime",
@@ -34,7 +35,8 @@ record Layout(String prefix, boolean endpoints) {
                     "lineage",
                     "reserved_timeline",
                     "reserved_by",
-                    "current_site");
+                    "current_site",
+                    ACKNOWLEDGED);
 
     /// The object that holds an entry.
     String object(DcsKey.Single key) {
@@ -56,10 +58,21 @@ record Layout(String prefix, boolean endpoints) {
                 one.put(KeyPaths.key(key), text);
                 yield one;
             }
-            case STATUS -> apart(STATUS, text);
+            case STATUS -> {
+                Map<String, @Nullable String> all = apart(STATUS, text);
+                all.computeIfPresent(
+                        ACKNOWLEDGED, (_, position) -> position + writtenAt(all.get("optime")));
+                yield all;
+            }
             case SYNC -> apart(SYNC, text);
             case FAILOVER -> apart(FAILOVER, text);
         };
+    }
+
+    /// Patroni and earlier releases leave an annotation that they do not know as it is. The
+    /// acknowledged position therefore names its `optime`, and is void with any other.
+    private static String writtenAt(@Nullable String optime) {
+        return "@" + optime;
     }
 
     /// Splits a JSON object into one string per field.
@@ -131,6 +144,13 @@ record Layout(String prefix, boolean endpoints) {
                 fields.put(name, text);
             }
         }
+        String current = writtenAt(fields.get("optime"));
+        fields.computeIfPresent(
+                ACKNOWLEDGED,
+                (_, text) ->
+                        text.endsWith(current)
+                                ? text.substring(0, text.length() - current.length())
+                                : null);
         return fields.isEmpty() ? null : Json.compact(fields);
     }
 

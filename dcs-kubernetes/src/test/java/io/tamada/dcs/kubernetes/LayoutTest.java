@@ -10,6 +10,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +96,20 @@ class LayoutTest {
                 .containsEntry("leader", null)
                 .containsEntry("member", null)
                 .containsEntry("scheduled_at", null);
+    }
+
+    @Test
+    void the_acknowledged_position_ends_when_patroni_publishes_another_optime() {
+        Map<String, String> stored = new HashMap<>();
+        ENDPOINTS
+                .annotations(DcsKey.Single.STATUS, "{\"optime\":9,\"acknowledged_lsn\":5}")
+                .forEach((name, text) -> stored.compute(name, (_, _) -> text));
+        assertThat(view(object("demo", stored)).status().acknowledged()).isEqualTo(Lsn.of(5));
+
+        stored.put("optime", "19");
+        ClusterView view = view(object("demo", stored));
+        assertThat(view.status().acknowledged()).isNull();
+        assertThat(view.problems()).isEmpty();
     }
 
     @Test
