@@ -143,6 +143,15 @@ class ClusterCodecTest {
         }
 
         @Test
+        void has_the_acknowledged_position_beside_the_slots() {
+            String text = "{\"optime\":9,\"slots\":{\"a\":7},\"acknowledged_lsn\":5}";
+            ClusterStatus status = understood("status", text).status();
+            assertThat(status.acknowledged()).isEqualTo(Lsn.of(5));
+            assertThat(status.slotPositions()).containsOnlyKeys("a");
+            assertThat(ClusterCodec.encode(new DcsEntry.Status(status))).isEqualTo(text);
+        }
+
+        @Test
         void may_be_a_bare_number() {
             assertThat(understood("status", "50331744").status())
                     .isEqualTo(ClusterStatus.UNKNOWN.withOptime(Lsn.of(50331744)));

@@ -46,6 +46,21 @@ class StandbyChoiceRulesTest {
     }
 
     @Test
+    void a_replaced_standby_returns_at_once_if_its_successor_may_not_lead() {
+        a.member("c", m -> m.tags(new Tags(Map.of("nofailover", true)))).commitsWait = true;
+        for (int second = 0; second < 3; second++) {
+            aSecondLater(2000, 1000, 2000);
+        }
+        Turn turn =
+                a.sync("a", "c", 0)
+                        .primary(
+                                1, 2000, "c", sender("b", "async", 2000), sender("c", "sync", 2000))
+                        .turn();
+        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
+    }
+
+    @Test
     void a_successor_that_stalls_gives_way_again() {
         a.member("c", m -> m.tags(new Tags(Map.of("sync_priority", 2))))
                 .primary(1, 2000, "2 (b,c)", sender("b", "sync", 2000), sender("c", "sync", 1000));
