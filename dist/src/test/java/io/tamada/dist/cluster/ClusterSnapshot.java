@@ -77,6 +77,7 @@ final class ClusterSnapshot {
                     "progress",
                     "data_timeline",
                     "lineage",
+                    "acknowledged_lsn",
                     "lease_renewal",
                     "lease_ttl_ms",
                     "waits_for_lease",

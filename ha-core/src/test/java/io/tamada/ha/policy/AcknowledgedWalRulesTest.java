@@ -5,8 +5,10 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PromotionObstacle;
+import io.tamada.ha.model.Upstream;
 import org.junit.jupiter.api.Test;
 
 /// An election refuses a candidate only for WAL that may hold acknowledged commits.
@@ -90,6 +92,26 @@ class AcknowledgedWalRulesTest {
     void a_timeline_without_acknowledged_commits_is_abandoned() {
         acknowledged(race(1200), 1000).history(1000).turn().passes(Rule.WIN_RACE);
         acknowledged(race(1200), 900).history(950).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_member_on_an_earlier_timeline_first_replays_all_of_its_wal() {
+        Given a = given().optime(1000).history(1000).nobodyLeads().peer("c", standbyAt(800));
+        LocalPostgres.Standby done = Given.standby(1, 900, Upstream.none(), null);
+        a.postgres(
+                        new LocalPostgres.Standby(
+                                done.server(),
+                                Lsn.ZERO,
+                                Lsn.of(900),
+                                null,
+                                false,
+                                null,
+                                Upstream.none(),
+                                null))
+                .turn()
+                .holds(Rule.NOT_THE_HEALTHIEST)
+                .because("still replaying");
+        a.postgres(done).turn().passes(Rule.WIN_RACE);
     }
 
     @Test

@@ -104,6 +104,13 @@ class OutageRulesTest {
     }
 
     @Test
+    void a_slow_shutdown_for_a_switchover_is_not_left_to_the_lease_guard() {
+        Stop slow = new Stop(Stop.Mode.FAST, true, Duration.ofMinutes(1), Stop.Reason.SWITCHOVER);
+        leader(Duration.ofSeconds(4)).running(slow).turn().goes(Rule.STOPS_BEFORE_EDGE);
+        leader(Duration.ofSeconds(2)).running(slow).turn().fences(Rule.FENCE_AT_EDGE);
+    }
+
+    @Test
     void a_primary_that_still_runs_at_the_last_moment_is_stopped_by_force() {
         leader(Duration.ofMillis(500)).turn().fences(Rule.FENCE_AT_EDGE);
     }

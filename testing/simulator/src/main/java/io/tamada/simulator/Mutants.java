@@ -54,6 +54,8 @@ public final class Mutants {
                     "it needs a loss just after a promotion; RelaxedRulesTest catches it",
                     "vouches-for-less",
                     "it needs a nofailover voter that is ahead; SweepTest catches it",
+                    "unreachable-has-stopped",
+                    "it needs a primary that runs by consent beside a lone candidate; RelaxedRulesTest catches it",
                     "votes-with-old-position",
                     "it needs an agent that is frozen across a loss; SweepTest catches it");
 

@@ -99,6 +99,9 @@ public final class Candidates {
                 return branch;
             }
             found = eligibility(d, view).first(d.me(), me, OF_HISTORY);
+            if (found == null && local.isReplayingOwn() && Timelines.number(on) < view.timeline()) {
+                return "this member is still replaying WAL of an earlier timeline, which may have diverged";
+            }
         }
         return found == null ? null : "this member " + found.sentence();
     }

@@ -183,14 +183,20 @@ public record OutageRules(DecisionContext d, String problem) {
         }
         boolean stopping =
                 d.seen.runs(Stop.class) || d.seen.postgres() instanceof LocalPostgres.Stopping;
-        if (left.compareTo(LeaseMargins.GUARD) <= 0
-                || (d.seen.task() instanceof TaskView.Running && !stopping)) {
+        // A shutdown that began for another reason does not escalate in time by itself.
+        boolean escalates =
+                d.seen.task() instanceof TaskView.Running(Stop stop, _, _)
+                        && stop.reason() == Stop.Reason.STORE_SILENT;
+        Duration last =
+                stopping && !escalates
+                        ? LeaseMargins.GUARD.plus(LeaseMargins.fastStop(d.ttl()))
+                        : LeaseMargins.GUARD;
+        if (left.compareTo(last) <= 0 || (d.seen.task() instanceof TaskView.Running && !stopping)) {
             return d.fence(Rule.FENCE_AT_EDGE, problem);
         }
         if (stopping) {
-            Duration untilGuard =
-                    DecisionContext.shorter(left.minus(LeaseMargins.GUARD), Duration.ofMillis(200));
-            return d.holdFor(untilGuard, Rule.STOPS_BEFORE_EDGE);
+            Duration again = DecisionContext.shorter(left.minus(last), Duration.ofMillis(200));
+            return d.holdFor(again, Rule.STOPS_BEFORE_EDGE);
         }
         Duration limit = LeaseMargins.fastStop(d.ttl());
         var stop = new Stop(Stop.Mode.FAST, false, limit, Stop.Reason.STORE_SILENT);
