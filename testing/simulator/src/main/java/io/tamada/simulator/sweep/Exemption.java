@@ -68,16 +68,17 @@ enum Exemption {
     /// Returns the exemption for a primary that runs but acknowledges nothing; null for none.
     static @Nullable Exemption whileBlocked(Stage stage) {
         List<Machine> survivors =
-                stage.witness().survivors().stream()
-                        .filter(m ->
-                                !(m.postgres().disk() instanceof DataDirectory data
-                                        && data.isHalfRewound()))
-                        .toList();
+                stage.witness().survivors().stream().filter(m -> !isHalfRewound(m)).toList();
         return stage.cluster().mode().isStrict()
                         && survivors.size() == 1
                         && survivors.getFirst().postgres().isWritable()
                 ? STRICT_WITHOUT_STANDBY
                 : null;
+    }
+
+    private static boolean isHalfRewound(Machine host) {
+        DataDirectory data = host.postgres().disk();
+        return data != null && data.isHalfRewound();
     }
 
     private static Stream<DataDirectory> usable(List<Machine> hosts) {
