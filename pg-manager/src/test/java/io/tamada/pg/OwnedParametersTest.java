@@ -140,7 +140,9 @@ class OwnedParametersTest extends ServerFixture {
             set(server, "synchronous_standby_names", "other");
             server.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
 
-            assertThat(server.sql("SHOW synchronous_standby_names")).isEmpty();
+            // A standby is ready to make its first commits as a primary wait.
+            assertThat(server.sql("SHOW synchronous_standby_names"))
+                    .isEqualTo(server.equals(standby) ? MemberName.RESERVED : "");
         }
     }
 }
