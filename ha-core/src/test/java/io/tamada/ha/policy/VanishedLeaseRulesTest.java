@@ -5,10 +5,12 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.recovery.RewindState;
 import java.time.Duration;
@@ -75,6 +77,32 @@ class VanishedLeaseRulesTest {
 
             candidate.later(Duration.ofSeconds(29)).turn().goes(Rule.WAIT_FOR_LEASE_END);
         }
+    }
+
+    @Test
+    void a_reacquired_key_is_a_renewal_before_the_member_key_shows_it() {
+        Given candidate = candidate();
+        candidate.turn().goes(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(3)).leader("b").turn();
+
+        waitsOneTtl(vanished(candidate));
+    }
+
+    @Test
+    void a_new_session_is_a_renewal_even_if_the_key_was_never_seen_missing() {
+        Given follower = follower().later(Duration.ofSeconds(3));
+        follower.store(v ->
+                        v.withoutMember(Given.B)
+                                .leader(new LeaderKey.HeldBy(Given.B, Revision.of(2), "second")))
+                .turn();
+
+        waitsOneTtl(vanished(follower));
+    }
+
+    private static void waitsOneTtl(Given candidate) {
+        candidate.turn().holds(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(29)).turn().holds(Rule.WAIT_FOR_LEASE_END);
+        candidate.later(Duration.ofSeconds(1)).turn().never(Rule.WAIT_FOR_LEASE_END);
     }
 
     @Test

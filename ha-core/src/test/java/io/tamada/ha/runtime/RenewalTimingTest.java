@@ -18,6 +18,7 @@ class RenewalTimingTest {
         timing.record(
                 new Heartbeat(
                         MemberName.of("a"),
+                        "session",
                         renewal,
                         Duration.ofSeconds(30),
                         second * SECOND,

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Decision;
@@ -75,16 +76,15 @@ public final class VanishedLease {
                 return null;
             }
             if (known == null || !known.renewal().equals(renewal)) {
-                known = new Heartbeat(holder, renewal, member.leaseTtl(), now, now, null);
+                known = new Heartbeat(holder, null, renewal, member.leaseTtl(), now, now, null);
             }
         }
         if (known == null) {
             return null;
         }
-        long lastSeen = view.isLeaderless() ? known.lastSeenNanos() : now;
-        Long vanished = d.since(known.vanishedNanos(), view.isLeaderless());
-        return new Heartbeat(
-                holder, known.renewal(), known.ttl(), known.firstSeenNanos(), lastSeen, vanished);
+        return view.leader() instanceof LeaderKey.HeldBy key
+                ? known.held(key.session(), now)
+                : known.vanished(now);
     }
 
     /// Makes a candidate wait before it stops its WAL receiver, because the holder's commits may be
