@@ -43,6 +43,7 @@ final class PolicyStateUpdater {
             FailsafeListState.update(d, view);
             ReplicationState.update(d, view);
         }
+        AgentState.update(d);
         WaitState.update(d);
         LeaderState.update(d);
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask task, TaskResult result)) {

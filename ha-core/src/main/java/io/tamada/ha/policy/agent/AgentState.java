@@ -1,8 +1,11 @@
 package io.tamada.ha.policy.agent;
 
+import io.tamada.ha.dcs.LeaseResult;
+import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.policy.DecisionContext;
 import io.tamada.ha.policy.Memory;
+import io.tamada.ha.policy.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /// What lasts as long as the agent runs.
@@ -27,6 +30,25 @@ public record AgentState(
         Long dcs = d.since(s.dcsSinceNanos, d.seen.view() != null);
         d.memory.agent =
                 new AgentState(first, d.paused(), s.configured, s.startedWithoutStore, dcs);
+    }
+
+    /// A write without a response shows an outage as well as a failed read does.
+    public static void update(DecisionContext d) {
+        AgentState s = d.memory.agent;
+        if (d.seen.evidence().outcomes().values().stream().anyMatch(AgentState::isUnanswered)) {
+            d.memory.agent =
+                    new AgentState(
+                            s.firstTurnNanos,
+                            s.wasPaused,
+                            s.configured,
+                            s.startedWithoutStore,
+                            null);
+        }
+    }
+
+    private static boolean isUnanswered(Outcome outcome) {
+        return outcome instanceof Outcome.OfLease(LeaseResult.Unknown _)
+                || outcome instanceof Outcome.OfWrite(WriteResult.Unknown _);
     }
 
     public static void configured(Memory.Draft memory, @Nullable ClusterSettings settings) {

@@ -249,8 +249,10 @@ final class PostgresTasks {
         server.removeData(reason);
         takeTime(SECONDS, 10 * SECONDS);
         PostgresServer from = reachable(source);
+        long walStart = 0;
         if (from != null) {
             DataDirectory half = new DataDirectory(from.data());
+            walStart = half.oldest;
             half.partial = DataDirectory.Partial.CLONE;
             server.install(half);
             takeTime(SECONDS, 10 * SECONDS);
@@ -260,7 +262,10 @@ final class PostgresTasks {
         if (from == null || world.scheduler().random().nextInt(30) == 0) {
             return failed("the base backup was interrupted");
         }
-        server.install(new DataDirectory(from.data()));
+        // A base backup has the WAL from its start on.
+        DataDirectory copy = new DataDirectory(from.data());
+        copy.oldest = Math.min(copy.oldest, walStart);
+        server.install(copy);
         return TaskResult.success();
     }
 

@@ -41,7 +41,8 @@ class SweepTest {
                 "three-members/priority/0ms/switchover/none-frozen",
                 "three-members/quorum-strict/150ms/switchover/none-frozen/step-.*/b/",
                 "three-members/quorum/0ms/dcs-outage/none-frozen/step-.*/a/",
-                "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/"
+                "three-members/priority-strict/0ms/standby-stalls/none-frozen/step-.*/a/",
+                "voter-and-observers/quorum/150ms/dcs-outage/none-frozen/step-(19|2.)/c.d.e/"
             })
     void theSurvivorsTakeOverAtEveryStepWithoutAnExemption(String only) {
         List<Trial.Result> results = run(Variant.PRODUCTION, only).toList();
